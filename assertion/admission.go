@@ -57,7 +57,7 @@ type Admission struct {
 	First *FirstValue
 }
 
-// FirstValueFormat is the command format from which on an Admission may have a FirstValue.
+// FirstValueFormat is the cluster version from which on an Admission may have a FirstValue.
 const FirstValueFormat uint16 = 11
 
 // FirstValue says that a claim must not be stored if another signer has just set a value for its source and question.

@@ -9,13 +9,13 @@ import (
 // MaxKeySources bounds APIKey.Sources.
 const MaxKeySources = 100
 
-// keyLimitsFormat is the command format from which on an API key may have Sources or a MaxClass.
+// keyLimitsFormat is the cluster version from which on an API key may have Sources or a MaxClass.
 const keyLimitsFormat uint16 = 9
 
-// WriteOnlyFormat is the command format from which on an API key may be WriteOnly.
+// WriteOnlyFormat is the cluster version from which on an API key may be WriteOnly.
 const WriteOnlyFormat uint16 = 11
 
-// sourcePrefixFormat is the command format from which on an API key may have SourcePrefixes.
+// sourcePrefixFormat is the cluster version from which on an API key may have SourcePrefixes.
 const sourcePrefixFormat uint16 = 11
 
 // SetSources gives the key a new list, or none. In a new list, a name that ends in * is a prefix.

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// ActFormat is the first command format with acts.
+	// ActFormat is the first cluster version with acts.
 	ActFormat = 5
 	// MaxActText bounds each text of an act.
 	MaxActText = 2048

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// BlockFormat is the first command format in which an erasure may list blocks, or lift them.
+	// BlockFormat is the first cluster version in which an erasure may list blocks, or lift them.
 	BlockFormat uint16 = 6
 	// MaxBlocks bounds the blocks of one Erasure. A copy lists those of the original and its names.
 	MaxBlocks = 2 * MaxErased

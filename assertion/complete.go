@@ -21,7 +21,7 @@ const (
 	MetaAmends = "stemedb:amends"
 )
 
-// CompleteFormat is the command format from which on a claim may be Complete. Nodes that do not know
+// CompleteFormat is the cluster version from which on a claim may be Complete. Nodes that do not know
 // the mark would give other answers.
 const CompleteFormat uint16 = 8
 

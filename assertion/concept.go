@@ -50,7 +50,7 @@ func IsConceptPath(s string) bool {
 	return true
 }
 
-// ValueAliasFormat is the command format from which on an alias may have a Predicate.
+// ValueAliasFormat is the cluster version from which on an alias may have a Predicate.
 const ValueAliasFormat uint16 = 7
 
 // Alias joins a name to the canonical name of the same entity, or parts them

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// ErasureFormat is the first command format with erasures and tombstones.
+	// ErasureFormat is the first cluster version with erasures and tombstones.
 	ErasureFormat = 4
 	// ErasedWordsFormat is the first in which an erasure may list the words of its names.
 	ErasedWordsFormat = 5
@@ -64,7 +64,7 @@ func (e *Erasure) Copied() bool {
 	return strings.HasPrefix(e.ID, CopyPrefix) && !e.Erases() && len(e.Lifts) == 0
 }
 
-// KeepTo drops what a command format cannot hold. The entry still erases the same.
+// KeepTo drops what a cluster version cannot hold. The entry still erases the same.
 func (e *Erasure) KeepTo(format uint16) {
 	if format < ErasedWordsFormat {
 		e.Words = nil

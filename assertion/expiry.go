@@ -2,10 +2,10 @@ package assertion
 
 import "math"
 
-// expiryFormat is the command format from which on the log may hold an Expiry or a Horizon.
+// expiryFormat is the cluster version from which on the log may hold an Expiry or a Horizon.
 const expiryFormat uint16 = 9
 
-// thinnedFormat is the command format from which on an Expiry may have Thinned.
+// thinnedFormat is the cluster version from which on an Expiry may have Thinned.
 const thinnedFormat uint16 = 11
 
 // Expiry is an administrator's choice of which replaced claims expire. It exists in the log's commands only. The

@@ -9,13 +9,13 @@ import (
 // importStepContext separates the steps of imports from everything else that is hashed and signed.
 const importStepContext = "stemedb 2026 import step content v1"
 
-// ImportFormat is the command format from which on the log may hold an ImportStep.
+// ImportFormat is the cluster version from which on the log may hold an ImportStep.
 const ImportFormat uint16 = 5
 
-// PositionFormat is the command format from which on an edition may have a Position.
+// PositionFormat is the cluster version from which on an edition may have a Position.
 const PositionFormat uint16 = 6
 
-// RepeatedFormat is the command format from which on a step may have the action ImportRepeated.
+// RepeatedFormat is the cluster version from which on a step may have the action ImportRepeated.
 const RepeatedFormat uint16 = 7
 
 // The limits of an ImportStep. An edition can withdraw MaxStepClaims × MaxEditionSteps claims.

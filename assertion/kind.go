@@ -130,21 +130,21 @@ func ParseKind(s string) (Kind, error) {
 	return 0, &Error{Code: CodeInvalidField, Detail: quoted(s) + " is no kind of entry", Fix: "use assertion, vote, source, …"}
 }
 
-// AttributionFormat is the command format from which on decisions on questions and
+// AttributionFormat is the cluster version from which on decisions on questions and
 // descriptions of predicates record the API key that made them.
 const AttributionFormat uint16 = 5
 
-// optionsFormat is the command format from which on a description may set Changes or LooseText.
+// optionsFormat is the cluster version from which on a description may set Changes or LooseText.
 const optionsFormat uint16 = 5
 
-// looseCodeFormat is the command format from which on the description of a code may set LooseText.
+// looseCodeFormat is the cluster version from which on the description of a code may set LooseText.
 const looseCodeFormat uint16 = 8
 
-// SchemaChangeFormat is the command format from which on a description may set Allow, and may be stored
+// SchemaChangeFormat is the cluster version from which on a description may set Allow, and may be stored
 // under the condition Admission.DescribedBefore.
 const SchemaChangeFormat uint16 = 11
 
-// FormatOf is the command format from which on the log may hold an entry: members of a
+// FormatOf is the cluster version from which on the log may hold an entry: members of a
 // cluster that writes a lower one may not understand it.
 func FormatOf(e Entry) uint16 {
 	switch e := e.(type) {

@@ -2,7 +2,7 @@ package assertion
 
 import "crypto/rand"
 
-// StageFormat is the command format from which on records can be staged and published together.
+// StageFormat is the cluster version from which on records can be staged and published together.
 const StageFormat uint16 = 6
 
 // MaxBases bounds the Bases of one Publication. A stage takes any number of those.

@@ -23,7 +23,7 @@ const (
 // RoleWriteAndReviewer is the one combination of roles that an API key can have. A job needs both.
 const RoleWriteAndReviewer = combined | 1<<RoleWrite | 1<<RoleReviewer
 
-// RolesFormat is the first command format with the roles reviewer, backup and auditor, and with
+// RolesFormat is the first cluster version with the roles reviewer, backup and auditor, and with
 // people as the authority of an entry.
 const RolesFormat uint16 = 5
 
@@ -104,7 +104,7 @@ func (r Role) Restrictable() bool {
 // fitsKey reports whether an API key can have the role.
 func (r Role) fitsKey() bool { return roleNames[r] != "" || r == RoleWriteAndReviewer }
 
-// format is the command format from which on the log may hold an API key with the role.
+// format is the cluster version from which on the log may hold an API key with the role.
 func (r Role) format() uint16 {
 	if r == RoleWriteAndReviewer {
 		return TeamFormat

@@ -13,7 +13,7 @@ import (
 // predicate's lens, and in a request it asks for the answer by the predicate's standing rules.
 const DefaultLens = "default"
 
-// RulesFormat is the command format from which on a description may set Prefer, Lens or RivalsWithin,
+// RulesFormat is the cluster version from which on a description may set Prefer, Lens or RivalsWithin,
 // or have TypeInteger.
 const RulesFormat uint16 = 6
 

@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// DecisionStateFormat is the command format from which on a decision has a DecisionState.
+	// DecisionStateFormat is the cluster version from which on a decision has a DecisionState.
 	DecisionStateFormat uint16 = 7
 	// MaxStateClaims bounds the claims that a DecisionState lists, for all of its values together.
 	MaxStateClaims = 100

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// ItemizedFormat is the command format from which on decisions are itemized.
+	// ItemizedFormat is the cluster version from which on decisions are itemized.
 	ItemizedFormat uint16 = 6
 	// MaxDecidedValues bounds the values of a decision, with those that it keeps. An erasure has a
 	// bit for each of them.

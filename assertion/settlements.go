@@ -10,7 +10,7 @@ const (
 	MaxSettlements = 1000
 	// MaxSettlementsBytes bounds their JSON form.
 	MaxSettlementsBytes = 1 << 20
-	// ConditionFormat is the command format from which on the log may hold Settlements.
+	// ConditionFormat is the cluster version from which on the log may hold Settlements.
 	ConditionFormat uint16 = 5
 )
 

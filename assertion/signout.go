@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// SignOutFormat is the first command format with sign-outs.
+	// SignOutFormat is the first cluster version with sign-outs.
 	SignOutFormat = 5
 	// MaxSignOuts bounds the sessions that a SignOut lists one by one.
 	MaxSignOuts = 1024

@@ -3,7 +3,7 @@ package assertion
 // successionContext separates successions from everything else that is hashed and signed.
 const successionContext = "stemedb 2026 succession content v1"
 
-// KeyHistoryFormat is the command format from which on the log may hold successions and revocations.
+// KeyHistoryFormat is the cluster version from which on the log may hold successions and revocations.
 const KeyHistoryFormat uint16 = 5
 
 // Succession names the signing key that takes the place of another. The successor inherits the

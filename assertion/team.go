@@ -2,7 +2,7 @@ package assertion
 
 import "strings"
 
-// TeamFormat is the command format from which on the log records to which team an edition, a decision
+// TeamFormat is the cluster version from which on the log records to which team an edition, a decision
 // or a source belongs. A team is the prefix of subjects that an API key or a person is restricted to.
 const TeamFormat uint16 = 6
 

@@ -5,7 +5,7 @@ import (
 	"math"
 )
 
-// transactionFormat is the command format from which on the log may hold a Transaction.
+// transactionFormat is the cluster version from which on the log may hold a Transaction.
 const transactionFormat uint16 = 9
 
 // Transaction is the claims of a conditional write. All of them are stored or none, and only if nothing

@@ -14,8 +14,8 @@ func (c *Client) ChangeCluster(ctx context.Context, action string, change v1.Clu
 	return sendJSON[v1.ClusterChanged](ctx, c, http.MethodPost, "/v1/cluster/"+action, change)
 }
 
-// RaiseFormat makes the cluster write the newest command format that every member
-// understands. No node can go back to an older version after that.
+// RaiseFormat raises the cluster version to the newest one that every member
+// understands. No node can go back to an older release after that.
 func (c *Client) RaiseFormat(ctx context.Context) (*v1.ClusterChanged, error) {
 	return c.ChangeCluster(ctx, "raise_format", v1.ClusterChange{})
 }

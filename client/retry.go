@@ -37,7 +37,7 @@ func (c *Client) do(ctx context.Context, k call, out any) (result error) {
 	var asked time.Duration // longest Retry-After since the last pause
 	pauses, proofs := 0, 0
 	began := time.Now()
-	var building error // the last progress that a private node has reported
+	var building error // the last progress that an embedded node has reported
 	var refused error  // a node's last refusal of a read, which says more than another node's silence
 	round := firstRound{left: len(c.endpoints)}
 	for attempt := 1; ; attempt++ {

@@ -86,8 +86,8 @@ func EncodeTermStart(now uint64, nodeID string) []byte {
 	return append(appendHead(len(nodeID), commandTermStart, 1, now), nodeID...)
 }
 
-// EncodeFormat makes the command after which the cluster writes a higher command
-// format. Every member must understand it.
+// EncodeFormat makes the command that raises the cluster version. Every member must
+// understand the new one.
 func EncodeFormat(now uint64, format uint16) []byte {
 	return binary.BigEndian.AppendUint16(appendHead(2, commandFormat, 1, now), format)
 }

@@ -8,8 +8,8 @@
 //     entries that users wrote, each with its assertion.Kind.
 //   - Where an administrative act is stored: directly after the entry that carries it, at the command
 //     that raises the format, or at the configuration that follows its announcement.
-//   - The command format of the cluster: a number in the log that says which commands, versions and
-//     kinds of entries may be written. A command raises it, and it never falls. A build that does
+//   - The cluster version, called the format in names: a number in the log that says which commands, versions
+//     and kinds of entries may be written. A command raises it, and it never falls. A build that does
 //     not know the format stops.
 //   - ApplyBatch, which turns all entries that raft hands over into one index batch. The batch
 //     holds both the data and the applied position (index, term and committed_at). An entry that

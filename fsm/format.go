@@ -2,7 +2,7 @@
 
 package fsm
 
-// FormatVersion is the highest command format that this build reads and writes.
+// FormatVersion is the highest cluster version that this build reads and writes.
 // Nodes tell it to each other. A cluster writes the format that its log says
 // (EncodeFormat). A new one begins with the highest that its founders understand;
 // later it is raised when every member understands a higher one and nobody wants to

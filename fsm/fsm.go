@@ -296,7 +296,7 @@ func (f *FSM) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
 // AppliedIndex is the log index up to which entries have taken effect.
 func (f *FSM) AppliedIndex() uint64 { return f.position.applied() }
 
-// Format is the command format that the cluster writes, as applied here. It never
+// Format is the cluster version, as applied here. It never
 // falls.
 func (f *FSM) Format() uint16 { return uint16(f.format.Load()) }
 

@@ -11,7 +11,7 @@ import (
 
 // RenameCluster makes the state that of another cluster, outside the log. It is
 // for a recovery, on a node that does not run: the others get the name with the
-// snapshot that follows. format is the least command format that it writes from then
+// snapshot that follows. format is the least cluster version that it writes from then
 // on, members are who it consists of: those that the log named are of the old one.
 func (f *FSM) RenameCluster(id string, format uint16, members raft.Configuration) error {
 	f.applying.Lock()

@@ -73,7 +73,7 @@ func (f *FSM) switchTo(fresh *index.DB, number uint64) error {
 	return nil
 }
 
-// checkFormat refuses a database of a newer command format.
+// checkFormat refuses a database of a newer cluster version.
 func checkFormat(db *index.DB) error {
 	v, err := db.View()
 	if err != nil {

@@ -120,7 +120,7 @@ func (b *Batch) SetClusterID(id string) error {
 	return b.writeOnly.Set(keyClusterID, []byte(id), nil)
 }
 
-// RaiseFormat sets the command format that the cluster writes; it never falls.
+// RaiseFormat sets the cluster version; it never falls.
 func (b *Batch) RaiseFormat(format uint16) error {
 	if format <= b.head.format {
 		return nil
@@ -144,7 +144,7 @@ func (b *Batch) RaiseFormat(format uint16) error {
 	return b.writeOnly.Set(keyFormat, binary.BigEndian.AppendUint16(nil, format), nil)
 }
 
-// Format is the command format that the cluster writes after this batch.
+// Format is the cluster version after this batch.
 func (b *Batch) Format() uint16 { return b.head.format }
 
 // RenameCluster gives the cluster another name, for a recovery that makes a new

@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// correctionFormat is the first command format in which a claim that was withdrawn corrects no other.
+// correctionFormat is the first cluster version in which a claim that was withdrawn corrects no other.
 const correctionFormat = 8
 
 // makesRoom reports whether the claims that a stored claim corrects are withdrawn. They stay if nobody

@@ -32,7 +32,7 @@
 //     (import_writes.go). Each team has its own editions of a source (editions.go). Who may take a
 //     step, and what it does to a claim, is decided apart from the storage (import_rules.go).
 //   - What lets a scan for visible claims skip those that editions have withdrawn (scan_skip.go). On a question or a
-//     subject it finds the visible ones from their support (visible_claims.go). From command format 10 on, withdrawn
+//     subject it finds the visible ones from their support (visible_claims.go). From cluster version 10 on, withdrawn
 //     claims are marked by their position (withdrawn.go), and a question says which claims its latest publication
 //     has hidden (hidden_range.go). Skipping changes no result, only how many claims count as read.
 //   - Which claims are imported, so that they do not fade by default (imported_claims.go).
@@ -45,7 +45,7 @@
 //     the sums count each signature for the first key in its chain of rotated keys. A succession or
 //     revocation takes effect at once, and leaves a job to count the affected claims again
 //     (key_history_recount.go).
-//   - What is needed to apply the logs of older command formats as their versions did, such as doing
+//   - What is needed to apply the logs of older cluster versions as their releases did, such as doing
 //     a job's work in its own batch before SliceFormat.
 //   - Background jobs: work of any size that a record has left. Later entries of the log do it in
 //     bounded parts, which are called slices (work.go).
@@ -56,7 +56,7 @@
 //     (several_values.go).
 //   - The number of claims, and a set digest (LtHash) of all records, which does not depend on
 //     their order or on the log that they came through (digest.go).
-//   - The leaves of a Merkle tree over all records, from command format 5 on (tree_writes.go), and
+//   - The leaves of a Merkle tree over all records, from cluster version 5 on (tree_writes.go), and
 //     the walk that sets each beside its record for a verifier (tree_records.go).
 //   - The applied entries at which the raft term changed, which tell two histories apart
 //     (raft_terms.go).
@@ -99,7 +99,7 @@
 //   - Only expiry and erasure remove stored content. After an erasure (erase.go) no live key or value holds the
 //     content, even in views of the past, and it is never stored again (erase_tombstones.go).
 //   - A signing key that nobody owns adds no voice.
-//   - Until the command format is raised, the previous version can still open the index.
+//   - Until the cluster version is raised, the previous release can still open the index.
 //   - Retracting a source only adds it to a set. Its voices are subtracted from the sums when they
 //     are read.
 //   - Damage on disk is an error (ErrCorrupt), which is reported once and remembered. It never

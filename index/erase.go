@@ -162,7 +162,7 @@ func (b *Batch) dropEmptyQuestions() error {
 	return nil
 }
 
-// ownerlessUseFormat is the first command format in which an ownerless claim, which gives no value, keeps the
+// ownerlessUseFormat is the first cluster version in which an ownerless claim, which gives no value, keeps the
 // state of its question through an erasure in the same batch.
 const ownerlessUseFormat = 10
 

@@ -13,7 +13,7 @@ import (
 )
 
 // What imports, aliases and decisions hold back from expiry. Every node checks that again when it applies a step, so
-// a change needs a new command format, and must not release what an existing setting holds.
+// a change needs a new cluster version, and must not release what an existing setting holds.
 
 func (v *View) hasNarrowHolds() bool {
 	state := v.Expiry()

@@ -32,7 +32,7 @@ func decodeApplied(b []byte) (cluster.Applied, error) {
 	}, nil
 }
 
-// firstFormat is the command format of a cluster that never raised it.
+// firstFormat is the cluster version of a cluster that never raised it.
 const firstFormat = 1
 
 // head is the summary record of the index: the last applied entry, the totals of the records, and the unfinished
@@ -53,7 +53,7 @@ type head struct {
 	unlisted *erasure.Unlisted
 }
 
-// write puts the head into a batch. The cluster's name and command format
+// write puts the head into a batch. The cluster's name and version
 // are not in it: they hardly ever change.
 func (h *head) write(b *pebble.Batch) error {
 	return errors.Join(

@@ -8,7 +8,7 @@ import (
 )
 
 // The rules of imports and editions. They are functions of a step and of what was loaded for it, and cannot fail.
-// Every node applies them to the log, so changing one needs a new command format. import_writes.go has an example.
+// Every node applies them to the log, so changing one needs a new cluster version. import_writes.go has an example.
 
 // activeEdition is what writes need to know of an edition that is not undone.
 type activeEdition struct {

@@ -249,7 +249,7 @@ func (w *visibilityWriter) writeClaim(s *storedClaim, owned bool) error {
 	return w.batch.markWithdrawn(s.seq, w.step.Commit.Index)
 }
 
-// logOrderFormat is the first command format in which a slice leaves a claim to the records that follow its step.
+// logOrderFormat is the first cluster version in which a slice leaves a claim to the records that follow its step.
 const logOrderFormat = 10
 
 // isOvertaken reports whether a record after a step has hidden or restored a claim. That can happen between the slices

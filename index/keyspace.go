@@ -58,7 +58,7 @@ var (
 )
 
 // layoutVersion is the version of this keyspace and of the values in it. An index has
-// supportLayout until the cluster's command format is raised to inlineFormat. Questions from before
+// supportLayout until the cluster version is raised to inlineFormat. Questions from before
 // that keep their sums. It has inlineLayout until SliceFormat, which brings jobs and claims of
 // recountedVersion. The layouts before supportLayout differ from it only in what adoptLegacy replaces.
 const (

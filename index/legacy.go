@@ -11,10 +11,10 @@ import (
 )
 
 // Version 0.1 keeps its sums in legacySpaces, and 0.2 and 0.3 keep those current for it until the
-// command format is raised to supportFormat. This version removes them. Versions 0.2 and 0.3 read no
+// cluster version is raised to supportFormat. This version removes them. Versions 0.2 and 0.3 read no
 // answer from them, so a node can still go back to these, while 0.1 refuses the layout of the index.
 
-// supportFormat is the first command format that version 0.1 cannot apply.
+// supportFormat is the first cluster version that version 0.1 cannot apply.
 const supportFormat = 3
 
 // adoptLegacy brings an index up to date that version 0.1 may have written to.

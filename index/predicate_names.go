@@ -20,7 +20,7 @@ const (
 	// maxPredicateNames is how many names a valid description can have. Further names that aliases would bring along
 	// belong to no description.
 	maxPredicateNames = 33
-	// overlapFormat is the first command format in which the conditions of decisions resolve names as reads do.
+	// overlapFormat is the first cluster version in which the conditions of decisions resolve names as reads do.
 	overlapFormat = 8
 )
 

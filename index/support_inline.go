@@ -20,7 +20,7 @@ import (
 // that nodes compare depends on it: neither the digest, nor the tree, nor the progress of a slice.
 
 const (
-	// inlineFormat is the first command format whose versions read inline lists.
+	// inlineFormat is the first cluster version whose nodes all read inline lists.
 	inlineFormat = 5
 	// minInlineClaims is how many claims every inline list has room for. A lower number would spread the building
 	// of sums further, but more questions would then pay for sums although they never grow large.

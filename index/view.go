@@ -142,7 +142,7 @@ func (v *View) Applied() cluster.Applied { return v.head.applied }
 // ClusterID is the cluster's name, "" before it has one.
 func (v *View) ClusterID() string { return v.head.cluster }
 
-// Format is the command format that the cluster writes, from 1.
+// Format is the cluster version, which begins at 1.
 func (v *View) Format() uint16 { return v.head.format }
 
 // Count is the number of claims of whatever stage.

@@ -14,7 +14,7 @@ import (
 //
 // A claim without a mark may be withdrawn too, by hand or before withdrawnFormat.
 
-// withdrawnFormat is the first command format whose versions keep these marks, and hiddenRange. Both only save work.
+// withdrawnFormat is the first cluster version whose nodes all keep these marks, and hiddenRange. Both only save work.
 // They are not in the digest or the tree, and cost a slice nothing of its budget.
 const withdrawnFormat = 10
 

@@ -19,7 +19,7 @@ import (
 // log index, and any leader can propose the next slice.
 
 const (
-	// SliceFormat is the first command format with jobs and slices.
+	// SliceFormat is the first cluster version with jobs and slices.
 	SliceFormat uint16 = 6
 	// SliceSteps is the usual size of a slice. It takes about as long as the largest command of writes.
 	SliceSteps = 8192

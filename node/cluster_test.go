@@ -148,7 +148,7 @@ func (c *testCluster) up() []*Node {
 }
 
 // waitReady waits until every running node is ready, they agree on a leader that
-// has begun its term, and the cluster writes the newest command format.
+// has begun its term, and the cluster version is the newest.
 func (c *testCluster) waitReady() {
 	c.t.Helper()
 	waitFor(c.t, func() bool {

@@ -97,9 +97,9 @@ type Config struct {
 	// MinQuorum is the number of voters below which no dead one is removed.
 	MinQuorum int
 
-	// FormatRaiseAfter is how long every member must have understood a newer command
-	// format before the leader raises that of the cluster; 0 leaves it to the operator.
-	// No node can go back to an older version after that.
+	// FormatRaiseAfter is how long every member must have understood a newer cluster
+	// version before the leader raises the cluster to it; 0 leaves it to the operator.
+	// No node can go back to an older release after that.
 	FormatRaiseAfter time.Duration
 
 	// TLS, if set, secures raft and node-to-node RPC in both directions

@@ -15,7 +15,7 @@ import (
 )
 
 // A node that cannot use its log gets its data from the other members again. Without any, it
-// would wait for ever, so it recovers in place instead: a private node by itself, and a server
+// would wait for ever, so it recovers in place instead: an embedded node by itself, and a server
 // once its operator has asked for that.
 
 var errHasPeers = errors.New("the data directory belongs to a cluster of several nodes: run it with `stemedb serve`, and connect to its URL")

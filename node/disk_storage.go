@@ -48,7 +48,7 @@ type storage struct {
 	logs      *raftlog.Store
 	committed *raftlog.Committed
 	fsm       *fsm.FSM
-	floor     *floor.Gate   // says whether the state's command format is still served
+	floor     *floor.Gate   // says whether the state's cluster version is still served
 	scrubNow  chan struct{} // has an element when a snapshot is damaged
 }
 
@@ -331,7 +331,7 @@ func (st *storage) unlockDirectory() error {
 	return st.lock.Close()
 }
 
-// oldDataErr says why this node serves no data, if that is because of the data's command format.
+// oldDataErr says why this node serves no data, if that is because of the data's cluster version.
 func (st *storage) oldDataErr() error {
 	if !st.floor.HasOldData() {
 		return nil

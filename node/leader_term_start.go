@@ -84,7 +84,7 @@ func (t *termStarter) beginTerm(ctx context.Context) {
 }
 
 // nameCluster gives a cluster its id: 128 random bits, made once, or the id that
-// this node remembers. Before that, the cluster gets its command format: one that has
+// this node remembers. Before that, the cluster version is set: a cluster that has
 // no name is new, and nobody can go back to an older version in it.
 func (t *termStarter) nameCluster(ctx context.Context) error {
 	name := t.identity.ClusterID()

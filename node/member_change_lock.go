@@ -15,7 +15,7 @@ import (
 )
 
 // memberChanges lets a leader make one change at a time to the members, the leadership or the
-// command format, so that what a change was checked against still holds when it is made. Raft
+// cluster version, so that what a change was checked against still holds when it is made. Raft
 // has a parameter for that, but it needs the configuration's index, which GetConfiguration
 // always reports as 0.
 type memberChanges struct {

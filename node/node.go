@@ -76,7 +76,7 @@ type Node struct {
 	keyRegistrar keyRegistrar
 	signOuts     signOuts
 
-	// Leadership and the command format.
+	// Leadership and the cluster version.
 	changes       memberChanges
 	format        formatRaiser
 	termStart     termStarter

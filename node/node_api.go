@@ -46,7 +46,7 @@ func (n *Node) Behind() error { return n.lag.behind() }
 // Errors: ErrNoLeader, ErrOverloaded or ErrTooStale if freshness could not be proved in time, ErrBehind at once
 // if this node is too far behind to try,
 // ErrRecovering if a Local one may be older than what this node has served, or if it has
-// less than it promised or data of a command format below the floor,
+// less than it promised or data of a cluster version below the floor,
 // ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
 // index was not applied in time, ErrNotInLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrRemoved,
 // ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.

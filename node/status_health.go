@@ -134,7 +134,7 @@ type statusView struct {
 }
 
 // Ready tells whether this node should receive requests: its state is sound,
-// its command format is not below the floor, it has caught up once since it started,
+// its cluster version is not below the floor, it has caught up once since it started,
 // its disk is not in trouble, it is a member
 // of a cluster that lists its key, its history is the cluster's, and its lag is within the limit.
 // So it stays ready through an election, but not for long without a leader.

@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// floorUpgrade brings old data to the floor, which is the oldest command format that this version serves. Until
+// floorUpgrade brings old data to the floor, which is the oldest cluster version that this release serves. Until
 // then the node refuses every Read and Write. Its leader raises the format to the floor as soon as no member of
 // an older version answers.
 type floorUpgrade struct {

@@ -23,12 +23,12 @@ import (
 )
 
 // foundersPatience is how long the first leader of a new cluster waits until it
-// knows which command formats its founders understand. One that has ended by then
+// knows which cluster versions its founders understand. One that has ended by then
 // leaves the cluster with the oldest format that this version serves.
 const foundersPatience = 2 * time.Second
 
-// Format tells which command format the cluster writes to its log. The format never
-// falls, so that going back to an older version is possible until it is raised.
+// Format tells the cluster version, which says what may be written to the log. It never
+// falls, and going back to an older release is possible until it is raised.
 type Format struct {
 	Current uint16
 	// Possible is the highest that every member understands, 0 if that is not known
@@ -40,7 +40,7 @@ type Format struct {
 }
 
 // formatWait is since when this node has known that every member understands a
-// higher command format than the cluster writes.
+// higher cluster version than the current one.
 type formatWait struct {
 	mu       sync.Mutex
 	possible uint16
@@ -65,7 +65,7 @@ func (w *formatWait) note(current, possible uint16) (since time.Time, news bool)
 	return w.since, news
 }
 
-// formatRaiser raises the command format when every member understands a higher one, either on an operator's
+// formatRaiser raises the cluster version when every member understands a higher one, either on an operator's
 // request or after a configured time. No member is admitted that does not understand it. Nodes can therefore be
 // upgraded one at a time under load, and can go back until then.
 type formatRaiser struct {
@@ -91,7 +91,7 @@ type formatRaiser struct {
 	formatWait     formatWait
 }
 
-// Format tells of the command format as this node sees it.
+// Format tells of the cluster version as this node sees it.
 func (r *formatRaiser) Format() Format {
 	f := Format{Current: r.fsm.Format(), Possible: commonFormat(r.consensus.servers(), r.gossip.Members())}
 	if since, _ := r.formatWait.note(f.Current, f.Possible); !since.IsZero() && r.cfg.FormatRaiseAfter > 0 {
@@ -100,7 +100,7 @@ func (r *formatRaiser) Format() Format {
 	return f
 }
 
-// followFormat raises the command format, as leader, when every member has
+// followFormat raises the cluster version, as leader, when every member has
 // understood a higher one for long enough. The operator's word comes through
 // raiseFormat.
 func (r *formatRaiser) followFormat() {
@@ -160,7 +160,7 @@ func (r *formatRaiser) checkAllUnderstand(ctx context.Context, format uint16) er
 	return nil
 }
 
-// raiseFormat makes the cluster write the highest command format that every member
+// raiseFormat raises the cluster version to the highest one that every member
 // understands.
 func (r *formatRaiser) raiseFormat(ctx context.Context, req MemberRequest) (MemberResponse, error) {
 	unlock, err := r.changes.lockMembers(ctx)
@@ -231,7 +231,7 @@ func (r *formatRaiser) writeFormat(ctx context.Context, to uint16, act *assertio
 	return r.proposer.propose(ctx, fsm.EncodeFormat(r.clock.unixNow(), to))
 }
 
-// foundingFormat is the command format that a new cluster begins with: the highest
+// foundingFormat is the cluster version that a new cluster begins with: the highest
 // that all its founders understand, but none below the floor.
 func (r *formatRaiser) foundingFormat(ctx context.Context) uint16 {
 	ctx, cancel := context.WithTimeout(ctx, foundersPatience)
@@ -250,14 +250,14 @@ func (r *formatRaiser) foundingFormat(ctx context.Context) uint16 {
 	}
 }
 
-// requiredFormat is the command format that a new member has to understand: the highest that may be
+// requiredFormat is the cluster version that a new member has to understand: the highest that may be
 // in the log, or soon will be. The members are locked, so what this leader's predecessors committed
 // has been applied; what it proposed itself is remembered.
 func (r *formatRaiser) requiredFormat() uint16 {
 	return max(r.fsm.Format(), uint16(r.proposedFormat.Load()), floor.Format)
 }
 
-// commonFormat is the highest command format that every server of a configuration
+// commonFormat is the highest cluster version that every server of a configuration
 // is known to understand, whether it is up or not; 0 if one is not known.
 func commonFormat(servers []raft.Server, members []gossip.Member) uint16 {
 	known := formatsByNode(members)
@@ -281,7 +281,7 @@ func outdatedServers(servers []raft.Server, members []gossip.Member) (names []st
 	return names
 }
 
-// formatsByNode is the highest command format that each node understands, by name.
+// formatsByNode is the highest cluster version that each node understands, by name.
 func formatsByNode(members []gossip.Member) map[string]uint16 {
 	known := map[string]uint16{}
 	for _, member := range members {

@@ -54,7 +54,7 @@ func (w *writer) Write(ctx context.Context, caller cluster.Caller, entries ...as
 }
 
 // catchUpWithFormat catches up with the leader if this node has not reached the floor, or has not applied
-// the command format that a write needs. A node that is behind would otherwise refuse what the cluster takes.
+// the cluster version that a write needs. A node that is behind would otherwise refuse what the cluster takes.
 func (w *writer) catchUpWithFormat(ctx context.Context, needed uint16) error {
 	if w.floor.Reached() && needed <= w.fsm.Format() {
 		return nil

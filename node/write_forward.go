@@ -157,7 +157,7 @@ func (c *committer) write(ctx context.Context, caller cluster.Caller, entries ..
 	return result, err
 }
 
-// encodeEntries returns the records of entries, or ErrFormat if the given command format cannot hold one of them.
+// encodeEntries returns the records of entries, or ErrFormat if the given cluster version cannot hold one of them.
 func encodeEntries(entries []assertion.Entry, format uint16) ([][]byte, error) {
 	records := make([][]byte, len(entries))
 	for i, e := range entries {

@@ -17,7 +17,7 @@ func (r Reader) TrustScores() (*trust.Scores, error) {
 	return scores.WithKeys(r.View.Keys()), err
 }
 
-// TruthModel is the newest model of the truth lens; nil if none was learnt yet. A private node may
+// TruthModel is the newest model of the truth lens; nil if none was learnt yet. An embedded node may
 // have to learn it first. That model is of the Reader's state, but only a later state has it.
 func (r Reader) TruthModel() (*truth.Model, error) {
 	if r.KnownAt == nil || *r.KnownAt == Forever { // the preview of a key change supposes another present

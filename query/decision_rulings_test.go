@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
-// desk decides on the city of a flat, in a cluster of some command format.
+// desk decides on the city of a flat, at a given cluster version.
 type desk struct {
 	*querytest.Fixture
 	tracker *disputes.Tracker

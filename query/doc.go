@@ -26,7 +26,7 @@
 //     (decision_state.go, decision_past.go).
 //   - How an answer names the source and the signers of a claim (answer_sources.go).
 //   - What to suggest for a question without an answer (suggest.go).
-//   - Where a read waits for what a private node builds on demand (needs.go).
+//   - Where a read waits for what an embedded node builds on demand (needs.go).
 //   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and
 //     name_warnings.go).
 //   - Which spelling of a name is in use (spellings.go). Sources are found by spelling through a

@@ -5,10 +5,10 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// NeedSearch comes before each use of the search index, which a private node builds only when it is needed.
+// NeedSearch comes before each use of the search index, which an embedded node builds only when it is needed.
 func (r Reader) NeedSearch() error { return demand.Need(r.Ctx, demand.Search, r.Index()) }
 
-// NeedTruth makes a private node learn the truth model. TruthModel does that too, but a read that
+// NeedTruth makes an embedded node learn the truth model. TruthModel does that too, but a read that
 // calls this before it begins its response lets the client show the progress.
 func (r Reader) NeedTruth() error {
 	if r.KnownAt != nil {

@@ -131,7 +131,7 @@ func overriddenRemedy(d, owner *assertion.Schema, names []string) string {
 
 // CheckCondition refuses a conditional decision on a question for which the log would find other decisions than
 // reads do. The condition could then never hold, or withdraw another predicate's decision. That happens only with
-// overlapping descriptions, until the command format is raised.
+// overlapping descriptions, until the cluster version is raised.
 func (r Reader) CheckCondition(subject, predicate string) error {
 	inLog, err := r.View.NamesInConditions(predicate)
 	if err != nil {

@@ -55,7 +55,7 @@ type StateView interface {
 	ClusterID() string
 	// Gaps are the log indexes that restores and recoveries have skipped.
 	Gaps() cluster.Gaps
-	// Format is the command format that the cluster writes.
+	// Format is the cluster version.
 	Format() uint16
 	// Count is the number of claims.
 	Count() uint64

@@ -78,7 +78,7 @@ type HelloResponse struct {
 	RaftState     string `cbor:"7,keyasint,omitempty"` // "Follower", "Candidate", "Leader", …
 	LeaderID      string `cbor:"8,keyasint,omitempty"`
 	LeaderAddr    string `cbor:"9,keyasint,omitempty"`
-	CommandFormat uint16 `cbor:"10,keyasint,omitempty"` // highest command format that it understands
+	CommandFormat uint16 `cbor:"10,keyasint,omitempty"` // highest cluster version that it understands
 	Version       string `cbor:"11,keyasint,omitempty"`
 	NonVoter      bool   `cbor:"12,keyasint,omitempty"` // it never becomes a voter
 	// ConfigIndex is the log index of the newest committed configuration of the
@@ -114,7 +114,7 @@ type HelloResponse struct {
 	PurgeIndex uint64 `cbor:"40,keyasint,omitempty"`
 	// Syncs is empty from an older node.
 	Syncs Syncs `cbor:"50,keyasint"`
-	// Floor is the oldest command format that it serves. It is 0 up to version 0.4.
+	// Floor is the oldest cluster version that it serves. It is 0 up to version 0.4.
 	Floor uint16 `cbor:"51,keyasint,omitempty"`
 	// Links is nil up to version 0.5.
 	Links *cluster.LinkReport `cbor:"70,keyasint,omitempty"`
@@ -242,7 +242,7 @@ const (
 	ActionDemote    = "demote"
 	ActionTransfer  = "transfer"
 	ActionAutopilot = "autopilot" // changes nothing
-	// ActionRaiseFormat makes the cluster write the newest command format that its
+	// ActionRaiseFormat raises the cluster version to the newest one that the
 	// members understand.
 	ActionRaiseFormat = "raise_format"
 

@@ -45,7 +45,7 @@ func (f *fixture) restoreRecord(key string, e assertion.Entry) {
 }
 
 // However a decision or a description comes in and whomever it names, it shows the key of the
-// request from command format 5 on, and none before.
+// request from cluster version 5 on, and none before.
 func TestDecisionsAndDescriptionsRecordTheirKey(t *testing.T) {
 	decision := &assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(31)), Reason: "pooled", By: "the board"}
 	description := &assertion.Schema{Name: "nausea_rate", Values: assertion.ValuesOne}

@@ -24,7 +24,7 @@ type Store interface {
 	// ErrStopping, ErrRecovering, ErrDisk, ErrFailed.
 	Read(ctx context.Context, c cluster.Consistency) (View, error)
 	// ReadAccess is a Local read of what decides who may make a request. Unlike Read, it works on a node
-	// that serves no data because its command format is too old, and it never waits for the log.
+	// that serves no data because its cluster version is too old, and it never waits for the log.
 	ReadAccess(ctx context.Context) (View, error)
 	// Signers returns who has signed an entry, as far as this node has applied the
 	// log; nobody if it is not there. Errors: ErrRecovering, ErrFailed.

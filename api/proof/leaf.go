@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Format is the command format from which on a cluster keeps the tree.
+// Format is the cluster version from which on a cluster keeps the tree.
 const Format uint16 = 5
 
 const (

@@ -1,6 +1,6 @@
 // Command stemedb is the StemeDB server.
 //
-//   - serve runs one node, dev a whole cluster on loopback, and local a private node that
+//   - serve runs one node, dev a whole cluster on loopback, and local an embedded node that
 //     the processes of one user share.
 //   - prepare writes the keys of a secure cluster and a bundle for each node, and setup installs one.
 //   - config prints the effective settings, version says which build this is.
@@ -28,7 +28,7 @@
 //   - A running node never waits for the reader of its log, and outlives it. A process that ends
 //     gives that reader a few seconds for the last lines.
 //   - os.Exit is called in main only, but for the second signal, which does not
-//     wait for the node, and for a private node whose folder is gone.
+//     wait for the node, and for an embedded node whose folder is gone.
 //
 // # What it must never do
 //

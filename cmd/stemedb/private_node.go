@@ -22,7 +22,7 @@ import (
 	"github.com/stemedb/stemedb/node"
 )
 
-// privateKeyName marks the API keys that a private node makes. None of them is the root key, so
+// privateKeyName marks the API keys that an embedded node makes. None of them is the root key, so
 // root-api-key still works when the folder is served later.
 const privateKeyName = "private node (local/api-key)"
 
@@ -47,7 +47,7 @@ func servePrivately(cmd *cobra.Command, dataDir string) error {
 	return (&process{settings: s, shown: displayed(effective), private: private, demand: needs}).logAndRun(cmd)
 }
 
-// waitForUsers is wait, except that a private node announces itself, and stops when nobody uses it.
+// waitForUsers is wait, except that an embedded node announces itself, and stops when nobody uses it.
 func (p *process) waitForUsers(ctx context.Context, n *node.Node, listening net.Addr) error {
 	if p.private == nil {
 		if onTerminal() {

@@ -84,7 +84,7 @@ type process struct {
 	bodies   *bodies.Budget
 	node     atomic.Pointer[node.Node] // nil until it has started
 	search   *search.Index
-	private  *localnode.Node // nil unless this is a private node
+	private  *localnode.Node // nil unless this is an embedded node
 	demand   *demand.Node    // likewise
 	open     *openByDefault  // nil if the settings say whether API keys are required
 	users    localuser.Checker

@@ -14,9 +14,9 @@ import (
 	"github.com/stemedb/stemedb/query/find"
 )
 
-// keepDerived keeps the search index and the list of disputes current: on a server at once, and on a
-// private node from when a lasting user asks for it. Until then, requests have them built. It must be
-// called before a private node announces itself. stop waits for the work to end.
+// keepDerived keeps the search index and the list of disputes current: on a server at once, and on an
+// embedded node from when a lasting user asks for it. Until then, requests have them built. It must be
+// called before an embedded node announces itself. stop waits for the work to end.
 func (p *process) keepDerived(server *httpapi.Server, n *node.Node) (stop func()) {
 	if p.demand == nil {
 		return server.FollowDisputes(nil)
@@ -49,7 +49,7 @@ func (p *process) keepDerived(server *httpapi.Server, n *node.Node) (stop func()
 	}
 }
 
-// onDemand lets the requests to a private node wait for what they need. The console, MCP and watches
+// onDemand lets the requests to an embedded node wait for what they need. The console, MCP and watches
 // are lasting users, whichever program has started the node.
 func (p *process) onDemand(next http.Handler) http.Handler {
 	if p.demand == nil {

@@ -123,7 +123,7 @@ func testTutorial(t *testing.T, dist, installer, language string) {
 		shell("echo {} > package.json; "+install, dist)
 		printed = shell(`node --input-type=module -e "$0"`, program)
 	}
-	// The private node stops after its last user, and writes to its folder until it lets go of this lock.
+	// The embedded node stops after its last user, and writes to its folder until it lets go of this lock.
 	run(t, "flock", "--wait", "60", filepath.Join(dir, "memory", "local", "running"), "true")
 	date := regexp.MustCompile(`\d{4}-\d\d-\d\d`)
 	if want := strings.TrimSpace(tutorialBlock(t, "text")); date.ReplaceAllString(printed, "") != date.ReplaceAllString(want, "") {

@@ -50,7 +50,7 @@ type Config struct {
 	Bodies *bodies.Budget
 	// AuthEnabled says that the API demands keys, so visitors must sign in.
 	AuthEnabled bool
-	// Private says that this is the private node of a folder, which is part of no cluster.
+	// Private says that this is the embedded node of a folder, which is part of no cluster.
 	Private bool
 	// Overruling lets an administrator's corrections and retractions under a context apply to anybody's claims.
 	Overruling func(context.Context) context.Context

@@ -253,7 +253,7 @@ func (v *visit) memoryEditor(ctx context.Context, form url.Values) (*memories.Ed
 	return editor, nil
 }
 
-// editorName says who corrects. The API key of a private node is not named after a person.
+// editorName says who corrects. The API key of an embedded node is not named after a person.
 func (v *visit) editorName() string {
 	if v.Private || v.Key == nil {
 		return "the owner"

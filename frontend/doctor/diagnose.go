@@ -410,7 +410,7 @@ func failedAt(seen []Sighting, m v1.Member) bool {
 	})
 }
 
-// format says whether the cluster waits with a newer command format.
+// format says whether the cluster version is waiting to be raised.
 func (d *Diagnosis) format(f *v1.CommandFormat) {
 	if f == nil {
 		return // an older node

@@ -40,7 +40,7 @@ func (f Finding) Runbook() string {
 	return runbookByCheck[f.Check]
 }
 
-// FormatText says which command format the cluster writes, and what it waits for.
+// FormatText says what the cluster version is, and what raising it waits for.
 func FormatText(f *v1.CommandFormat) string {
 	if f.Possible <= f.Current {
 		return fmt.Sprint(f.Current)

@@ -27,7 +27,7 @@ func (s *store) plan(r erasure.Request) *erasure.Plan {
 	return plan
 }
 
-// erase carries out a request as a cluster of some command format does, and returns the erasure's id.
+// erase carries out a request as is done at a given cluster version, and returns the erasure's id.
 func (s *store) erase(format uint16, r erasure.Request) string {
 	s.Helper()
 	id := fmt.Sprint("e", len(s.records))

@@ -12,7 +12,7 @@ import (
 // expiry catches up after an outage.
 const maxSpeed = 2
 
-// NarrowHoldsFormat is the first command format in which a setting may have narrow holds.
+// NarrowHoldsFormat is the first cluster version in which a setting may have narrow holds.
 //
 // Wide holds keep all claims of a source with an import, and of a question with an alias. Narrow ones keep a source's
 // claims up to its last import, and the questions that have claims under two names. Version 0.8 has promised the wide
@@ -57,7 +57,7 @@ func (s *State) Covers(subject string) bool {
 	return len(s.Prefixes) == 0 || slices.ContainsFunc(s.Prefixes, func(prefix string) bool { return strings.HasPrefix(subject, prefix) })
 }
 
-// IsNarrow reports whether the setting has narrow holds in a cluster with a command format. If expiry is off, it tells
+// IsNarrow reports whether the setting has narrow holds at a given cluster version. If expiry is off, it tells
 // of the next setting.
 func (s *State) IsNarrow(format uint16) bool {
 	// An erasure that takes the last prefix ends a setting too. Unlike an administrator's request, it gives no horizon.
@@ -70,7 +70,7 @@ func (s *State) MayHaveExpired(a *assertion.Assertion, now uint64) bool {
 	return a.Timestamp < s.Logged.Time || s.Seconds > 0 && a.Timestamp < s.Target(now) && s.Covers(a.Subject)
 }
 
-// With returns the state after a change of the setting, in a cluster with a command format.
+// With returns the state after a change of the setting, at a given cluster version.
 //
 // Each setting begins with its own horizon, which may be earlier than the last one's. Otherwise a short duration
 // for some subjects would carry over to others. Both the node that took the request and the leader must find that

@@ -74,11 +74,11 @@ type encryptedStore struct {
 	plainErasures bool
 }
 
-// encryptedErasuresFormat is the command format from which no node of version 0.9, which takes an encrypted list of
+// encryptedErasuresFormat is the cluster version from which no node of version 0.9, which takes an encrypted list of
 // erasures for damage, has to read a new backup.
 const encryptedErasuresFormat = 11
 
-// ForFormat returns a store from OpenStore that writes the backups of a cluster with a command format.
+// ForFormat returns a store from OpenStore that writes backups as a given cluster version needs them.
 func ForFormat(store Store, format uint16) Store {
 	s, ok := store.(encryptedStore)
 	if !ok {

@@ -1,4 +1,4 @@
-// Package floor decides what a node may do while its state has a command format that is older than
+// Package floor decides what a node may do while its state has a cluster version that is older than
 // the oldest one it serves. Because of this floor, no code above the state machine has to ask which
 // of the older formats a cluster writes.
 //

@@ -10,23 +10,23 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// Format is the oldest command format that a node serves.
+// Format is the oldest cluster version that a node serves.
 const Format uint16 = 7
 
-// Serves reports whether a node serves a state of the given command format.
+// Serves reports whether a node serves a state of the given cluster version.
 func Serves(format uint16) bool { return format >= Format }
 
 // Member is another member of the cluster that has answered this node.
 type Member struct {
 	Name  string
 	Voter bool
-	// Floor is the oldest command format that its version serves. It is 0 up to version 0.4.
+	// Floor is the oldest cluster version that its release serves. It is 0 up to version 0.4.
 	Floor uint16
 }
 
 // State is the node's state machine.
 type State interface {
-	// Format is the command format that it has applied. It is asked for every request.
+	// Format is the cluster version that it has applied. It is asked for every request.
 	Format() uint16
 	// DataFormat is like Format, but 0 while the state holds nothing of a cluster. It may be slower.
 	DataFormat() uint16

@@ -1,5 +1,5 @@
 // Package jobs holds the work that the leader does in the background. None of it takes part in
-// consensus, and no write waits for it. A read does only on a private node, for the truth model.
+// consensus, and no write waits for it. A read does only on an embedded node, for the truth model.
 //
 // # What it owns
 //

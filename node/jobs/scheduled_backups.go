@@ -464,7 +464,7 @@ func (b *Backups) inspectNewest(all []backup.Found) error {
 	return nil
 }
 
-// storeForWriting returns the store as the cluster's command format lets it be written.
+// storeForWriting returns the store as the cluster version lets it be written.
 func (b *Backups) storeForWriting(ctx context.Context) (backup.Store, error) {
 	view, err := b.Source.Read(ctx, cluster.Consistency{Level: cluster.Local})
 	if err != nil {

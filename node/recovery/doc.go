@@ -55,6 +55,6 @@
 //
 // # What it must never do
 //
-// Remove data that was not erased: whatever is replaced is renamed, and only the purge of a private
+// Remove data that was not erased: whatever is replaced is renamed, and only the purge of an embedded
 // node discards damaged files. Touch a data directory that is in use.
 package recovery

@@ -32,7 +32,7 @@ func (s *offlineWriter) apply(command []byte) *fsm.Response {
 	return s.state.Apply(&raft.Log{Index: s.index, Term: s.term, Type: raft.LogCommand, Data: command}).(*fsm.Response)
 }
 
-// raiseFormat does nothing if the state has that command format, or a higher one.
+// raiseFormat does nothing if the state has that cluster version, or a higher one.
 func (s *offlineWriter) raiseFormat(format uint16) error {
 	if s.state.Format() >= format {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/remnants"
 )
 
-// The state is of the first command format, and the log does not continue it.
+// The state is of the first cluster version, and the log does not continue it.
 func TestPurgeKeepsAndNamesALogThatItCannotMerge(t *testing.T) {
 	const name = erasedName
 	write := func(at uint64, subject string) *raft.Log {

@@ -215,7 +215,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, b *backups, r Re
 	}
 	out.NodeID, out.ClusterID = who.NodeID, who.ClusterID
 	r.Progress("making cluster " + who.ClusterID)
-	// A new cluster begins with the newest command format.
+	// A new cluster begins with the newest cluster version.
 	member := identity.NewMember(who.NodeID)
 	if err := state.RenameCluster(who.ClusterID, fsm.FormatVersion, sole(member, out.Address)); err != nil {
 		return fmt.Errorf("rename the cluster: %w", err)

@@ -16,7 +16,7 @@
 //   - The list of disputes and the counts by verdict, which follow the log (list.go, verdicts.go).
 //     The caller keeps them close to the log with Tracker.AdvanceDisputes. If the list fails on an event,
 //     it logs that and is built again. A question with a single plain claim is counted without reading
-//     that (resolve.go). A private node builds the list on demand (needs.go).
+//     that (resolve.go). An embedded node builds the list on demand (needs.go).
 //   - The ledger, which has the verdict on every question under the positions of its records (ledger.go).
 //     By those, an erasure resolves again what it has touched, and the few questions whose records are
 //     not all linked (erasure.go). It is built again when most of its links are of expired claims.

@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
-// AwaitNeeds makes a private node learn the model that the report will show. A key with a prefix sees none.
+// AwaitNeeds makes an embedded node learn the model that the report will show. A key with a prefix sees none.
 func (req SourceReportRequest) AwaitNeeds(r query.Reader) error {
 	if r.Scope != "" {
 		return r.NeedTruthFor(query.ParsedDefaultLens, nil)
@@ -17,7 +17,7 @@ func (req SourceReportRequest) AwaitNeeds(r query.Reader) error {
 	return r.NeedTruth()
 }
 
-// needDisputes makes a private node build its list of disputes, and before that the model which some of them rest on.
+// needDisputes makes an embedded node build its list of disputes, and before that the model which some of them rest on.
 func needDisputes(r query.Reader) error {
 	if err := r.NeedTruthFor(query.ParsedDefaultLens, nil); err != nil {
 		return err

@@ -64,7 +64,7 @@ func predicatesWithValue(r query.Reader, name string) (predicates []string, comp
 	}
 	var found candidateQuestions
 	inScope := query.Under(r.Scope, "")
-	if !demand.Gates(r.Ctx, demand.Search) { // a private node builds no search index for a warning
+	if !demand.Gates(r.Ctx, demand.Search) { // an embedded node builds no search index for a warning
 		found, err = lookUpClaimed(r, inScope, hasName)
 	}
 	if err == nil && !found.complete && len(found.questions) < maxClaimed {

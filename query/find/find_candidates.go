@@ -101,7 +101,7 @@ func scanAllClaimed(r query.Reader, f assertion.Filter, c *Condition) (candidate
 // that cannot be tested because their past has expired. It reports false if they are too many to collect.
 func (s *Selection) Candidates(r query.Reader, a query.Ask) (names []string, collected bool, _ error) {
 	ways := []lookUp{lookUpClaimed, scanAllClaimed}
-	if demand.Gates(r.Ctx, demand.Search) { // a private node would have to build its search index, which costs more than any table
+	if demand.Gates(r.Ctx, demand.Search) { // an embedded node would have to build its search index, which costs more than any table
 		ways = []lookUp{scanAllClaimed}
 	}
 

@@ -112,7 +112,7 @@ func (m *Maker) Table(r query.Reader, req TableRequest) (*Table, error) {
 	return table, nil
 }
 
-// AwaitNeeds makes a private node build what Write will need, while the client can still be shown the progress.
+// AwaitNeeds makes an embedded node build what Write will need, while the client can still be shown the progress.
 func (t *Table) AwaitNeeds() error {
 	if len(t.req.Entities) > 0 && demand.Gates(t.r.Ctx, demand.Search) { // for names that are like an unknown one
 		notes := t.end.Notes

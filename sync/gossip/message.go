@@ -20,7 +20,7 @@ type Meta struct {
 	ClusterAddr   string `cbor:"3,keyasint"`           // node-to-node address
 	HTTPAddr      string `cbor:"4,keyasint,omitempty"`
 	Version       string `cbor:"5,keyasint,omitempty"`
-	CommandFormat uint16 `cbor:"6,keyasint"`            // highest command format that the node understands
+	CommandFormat uint16 `cbor:"6,keyasint"`            // highest cluster version that the node understands
 	NonVoter      bool   `cbor:"7,keyasint,omitempty"`  // the node is not to become a voter
 	Disk          uint8  `cbor:"8,keyasint,omitempty"`  // the state of the node's disk, one of Disk…
 	MemberID      string `cbor:"9,keyasint,omitempty"`  // its id among the members of the cluster, "" if that is its name

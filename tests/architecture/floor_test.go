@@ -20,7 +20,7 @@ var readOldFormats = []string{"index", "fsm", "node/recovery", "node/floor"}
 // describeOldFormats are the functions of package assertion that say what each format can hold.
 var describeOldFormats = []string{"FormatOf", "KeepTo"}
 
-// nameFormats are the packages whose constants with names that end in Format are command formats.
+// nameFormats are the packages whose constants with names that end in Format are cluster versions.
 var nameFormats = []string{"assertion", "proof", "index", "truth", "floor"}
 
 // constants are the integer constants of packages, by names such as assertion.StageFormat.
@@ -63,7 +63,7 @@ func (c constants) valueOf(file *ast.File, expr ast.Expr) (name string, value in
 	return name, value, known
 }
 
-// isOldFormat reports whether the constant side of a comparison is a command format up to the floor.
+// isOldFormat reports whether the constant side of a comparison is a cluster version up to the floor.
 func (c constants) isOldFormat(file *ast.File, constant, other ast.Expr) bool {
 	name, value, known := c.valueOf(file, constant)
 	if !known || value < 1 || value > int(floor.Format) {
@@ -73,7 +73,7 @@ func (c constants) isOldFormat(file *ast.File, constant, other ast.Expr) bool {
 	return slices.Contains(nameFormats, pkg) && strings.HasSuffix(name, "Format") || readsFormat(other)
 }
 
-// readsFormat reports whether an expression asks a state or a node for its command format.
+// readsFormat reports whether an expression asks a state or a node for its cluster version.
 func readsFormat(expr ast.Expr) (reads bool) {
 	ast.Inspect(expr, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -88,7 +88,7 @@ func readsFormat(expr ast.Expr) (reads bool) {
 	return reads
 }
 
-// oldFormatChecks returns where a file compares something with a command format up to the floor.
+// oldFormatChecks returns where a file compares something with a cluster version up to the floor.
 func (c constants) oldFormatChecks(file *ast.File) (found []token.Pos) {
 	comparisons := []token.Token{token.LSS, token.LEQ, token.GTR, token.GEQ, token.EQL, token.NEQ}
 	ast.Inspect(file, func(n ast.Node) bool {

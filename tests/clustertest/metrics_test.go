@@ -1099,7 +1099,7 @@ func (m *metering) parts() {
 	}
 }
 
-// format compares the command format with what the program says that it understands.
+// format compares the cluster version with what the program says that it understands.
 func (m *metering) format() {
 	output, _ := runOffline(m.Cluster, Binary(m.t, "stemedb"), "version")
 	found := regexp.MustCompile(`command format (\d+)`).FindStringSubmatch(output)

@@ -27,7 +27,7 @@ const (
 	// brooks is the number of questions that begin with brookClaims, and get two more from each import. So they pass
 	// the sizes at which versions differ in whether they keep sums, while the nodes change their versions.
 	brooks, brookClaims = 6, 24
-	// manyForged is more claims than one slice of a revocation takes from command format 6 on.
+	// manyForged is more claims than one slice of a revocation takes from cluster version 6 on.
 	manyForged = 1100
 	// tarns is the number of rows in each edition of the job.
 	tarns = 10

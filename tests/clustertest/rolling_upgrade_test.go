@@ -114,7 +114,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	from := len(c.Log(first))
 	c.do(first.Start())
 	c.WaitFor(first.Name+" ends", func() bool { return !first.Running() })
-	// It notices either the command format or the layout of the index, whichever it reads first.
+	// It notices either the cluster version or the layout of the index, whichever it reads first.
 	c.WaitFor(first.Name+" says why", func() bool {
 		return regexp.MustCompile(`upgrade this node|start the version that wrote it, or a newer one`).MatchString(c.Log(first)[from:])
 	})

@@ -23,7 +23,7 @@ func (c *Cluster) become(n *Node, program string) {
 	c.Restart(n)
 }
 
-// waitFormat waits until a node reports the command format.
+// waitFormat waits until a node reports the cluster version.
 func (c *Cluster) waitFormat(n *Node, current, possible int) v1.CommandFormat {
 	c.t.Helper()
 	var got v1.CommandFormat

@@ -239,7 +239,7 @@ func TestARollingRestartFailsNoRequest(t *testing.T) {
 	s.judge(l)
 }
 
-// formatIs waits until a node says which command format the cluster writes.
+// formatIs waits until a node says which cluster version the cluster writes.
 func (s *stack) formatIs(n *node, want uint16) {
 	s.t.Helper()
 	s.eventually(func() error {

@@ -110,7 +110,7 @@ func settings(host *sim.Host, join []string, dir string, log io.Writer) node.Con
 	return cfg
 }
 
-// ready reports whether all nodes are ready voters with one leader and the newest command format.
+// ready reports whether all nodes are ready voters with one leader and the newest cluster version.
 func (c *testCluster) ready(ctx context.Context) bool {
 	leader := c.members[0].Health().Leader
 	for _, m := range c.members {

@@ -168,7 +168,7 @@ func normalise(output string) string {
 func checkout(t *testing.T) string {
 	t.Helper()
 	dir, bin := t.TempDir(), filepath.Dir(clustertest.Binary(t, "stemectl"))
-	clustertest.Binary(t, "stemedb") // into the same folder, for private nodes
+	clustertest.Binary(t, "stemedb") // into the same folder, for embedded nodes
 	keyring := filepath.Join(dir, ".config", "stemedb", "keys")
 	key, err := client.GenerateKey()
 	if err != nil {

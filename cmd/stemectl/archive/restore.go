@@ -110,7 +110,7 @@ type restoreRun struct {
 	yes, withKeys bool
 
 	sender *restoring.Sender
-	// format is the running cluster's command format, or 0 if it does not say.
+	// format is the cluster version, or 0 if the running cluster does not say.
 	format uint16
 	// newest has the position of the newest entry on each thing of which only that one counts.
 	newest map[string]assertion.Position

@@ -156,7 +156,7 @@ func notAlive(m v1.Member) error {
 	return fmt.Errorf("the state of %s is %q: start it, or remove it from the cluster", m.Node, m.State)
 }
 
-// belowFloor says what to do about a member that serves no data while the command format is below the floor.
+// belowFloor says what to do about a member that serves no data while the cluster version is below the floor.
 func belowFloor(m v1.Member, format *v1.CommandFormat) error {
 	return fmt.Errorf("%s serves no data, and the cluster still writes command format %d: an upgraded node needs format %d, so stop all nodes, upgrade them and start them again",
 		m.Node, format.Current, floor.Format)

@@ -33,7 +33,7 @@ type App struct {
 	format string // to which the output is converted
 	// Verbose asks for the details that a terminal does not get otherwise.
 	Verbose bool
-	// DataDir, if set, is the folder of a private node, which takes the place of URLs.
+	// DataDir, if set, is the folder of an embedded node, which takes the place of URLs.
 	DataDir string
 	// clusterFlags are the flags that have named a cluster, before a client file has filled them.
 	clusterFlags string
@@ -160,7 +160,7 @@ func (a *App) Client() (*client.Client, error) {
 // and no secret. What the environment has named is left to the environment.
 func (a *App) Where() string { return cmp.Or(a.WhereForPrograms(), a.clusterFlags) }
 
-// WhereForPrograms is Where for a piped standard output, which names only a private node.
+// WhereForPrograms is Where for a piped standard output, which names only an embedded node.
 func (a *App) WhereForPrograms() string {
 	if a.DataDir == "" {
 		return ""
@@ -190,7 +190,7 @@ func clusterAsGiven(flags *pflag.FlagSet) string {
 func Argument(text string) string { return cli.Quote(text) }
 
 // waitNotice says what a command waits for: at once, and then every ten seconds at most, or
-// every other second if it is the progress of a private node.
+// every other second if it is the progress of an embedded node.
 func waitNotice(w io.Writer) func(reason error) {
 	sometimes, often := rate.Sometimes{Interval: 10 * time.Second}, rate.Sometimes{Interval: 2 * time.Second}
 	return func(reason error) {

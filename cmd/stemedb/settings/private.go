@@ -10,7 +10,7 @@ import (
 // fromPrivateNode is the origin of what Private has chosen.
 const fromPrivateNode = "private node"
 
-// Private returns the settings of a private node. Its environment is that of somebody's application,
+// Private returns the settings of an embedded node. Its environment is that of somebody's application,
 // which may also be set up for a server, so only the variables that tune a node are read. None can
 // open a port, join a cluster, restore a backup or switch authentication off.
 func Private(dataDir string, environ []string) []Effective {

@@ -1,4 +1,4 @@
-// Package lostkeys notices that the claims of an agent in a private node's folder were signed with a key that the
+// Package lostkeys notices that the claims of an agent in an embedded node's folder were signed with a key that the
 // agent no longer has, and says which commands pass them on to its present key. The SDKs ask through
 // `stemedb local`, and `stemectl mcp` asks directly.
 //

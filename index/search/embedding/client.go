@@ -138,7 +138,7 @@ func (c *Client) pause(ctx context.Context, failed *failure, attempt int) error 
 
 // AwaitService returns once the service has an address. It sends and logs nothing.
 func (c *Client) AwaitService(ctx context.Context) error {
-	// Most private nodes never get a service, so this looks rarely. A search looks too, and ends the wait.
+	// Most embedded nodes never get a service, so this looks rarely. A search looks too, and ends the wait.
 	for ctx.Err() == nil && !c.Offered() {
 		select {
 		case <-c.firstSeen:

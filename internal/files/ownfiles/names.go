@@ -28,7 +28,7 @@ var (
 	)
 	// dataDirs are folders that are data directories themselves.
 	dataDirs = oneOf(`(aside|before-restore)-`+stamp, `before-restore\.tmp`, `restore\.(tmp|new)`)
-	// localFiles are those of a private node, in the folder "local".
+	// localFiles are those of an embedded node, in the folder "local".
 	localFiles = oneOf(`users`, `lasting`, `running`, `model`, `keys`, `address(-\d+)?`, `log(\.1)?`, `(api-key|purged|recovered|told)`+leftover)
 )
 

@@ -1,4 +1,4 @@
-// Package demand lets a private node put off its derived data until a request needs it. Those parts are
+// Package demand lets an embedded node put off its derived data until a request needs it. Those parts are
 // the search index, the model of the truth lens and the list of disputes. A server keeps them current
 // all the time. Its requests carry no Node, and the functions here do nothing for them.
 //

@@ -1,4 +1,4 @@
-// Package localnode lets several processes share one private node on a folder. The first user
+// Package localnode lets several processes share one embedded node on a folder. The first user
 // starts the node, later ones join it, and it stops when the last one has gone and erased
 // content is purged. `stemedb local` and `stemectl mcp --data-dir` are users; the SDKs run the
 // former.

@@ -7,7 +7,7 @@ import (
 )
 
 // HeaderNoSuggestions marks a request of a command that never shows the names which are suggested for
-// an empty list of claims or an unknown concept. A private node builds no search index for those.
+// an empty list of claims or an unknown concept. An embedded node builds no search index for those.
 const HeaderNoSuggestions = "X-Stemedb-No-Suggestions"
 
 // Last tells the node that this user stays, as a memory does. From then on, the node keeps its

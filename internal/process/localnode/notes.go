@@ -47,11 +47,11 @@ func (f folder) lines(name string) ([]string, error) {
 	return strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' }), unlessMissing(err)
 }
 
-// PurgeLogs empties the messages of a data directory's private nodes, which may quote erased
+// PurgeLogs empties the messages of a data directory's embedded nodes, which may quote erased
 // content. It does that once for each version of the list of erasures.
 func PurgeLogs(dataDir, version string) error {
 	f := folderIn(dataDir)
-	if _, err := os.Stat(f.path(runningFile)); err != nil { // no private node has run here
+	if _, err := os.Stat(f.path(runningFile)); err != nil { // no embedded node has run here
 		return unlessMissing(err)
 	}
 	if done, err := f.lines(purgedFile); err != nil || slices.Contains(done, version) {

@@ -19,7 +19,7 @@ const NodeFlag = "as-node"
 // leaveTimeout bounds how long the last user waits for the node to stop.
 const leaveTimeout = 30 * time.Second
 
-// User keeps the private node of a data directory running until Leave.
+// User keeps the embedded node of a data directory running until Leave.
 type User struct {
 	// URL and APIKey give access to the node.
 	URL    string `json:"url"`

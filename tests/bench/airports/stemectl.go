@@ -54,7 +54,7 @@ func (s Stemectl) WriteTable(ctx context.Context) (Usage, error) {
 	return s.Run(ctx, "table", s.TableFile(), "--verdicts")
 }
 
-// LoadPrivately is the one command that starts a private node, loads the lists, writes TableFile and stops the node.
+// LoadPrivately is the one command that starts an embedded node, loads the lists, writes TableFile and stops the node.
 func (s Stemectl) LoadPrivately(ctx context.Context, data string) (Usage, error) {
 	table, err := filepath.Abs(s.TableFile())
 	if err != nil {

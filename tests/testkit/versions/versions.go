@@ -15,7 +15,7 @@ import (
 // Release is a released version.
 type Release struct {
 	Name string
-	// CommandFormat is the newest command format that it understands.
+	// CommandFormat is the newest cluster version that it understands.
 	CommandFormat int
 	commit        string
 }
