@@ -57,7 +57,28 @@ const (
 )
 
 // corrections are the guesses that get the right command lines in their error. The first that matches is taken.
-var corrections = slices.Concat(comparisons(), others)
+var corrections = slices.Concat(typedValues(), comparisons(), others)
+
+// typedValues correct a value that is given by a flag which names its type, in each command that takes a value.
+func typedValues() (list []cli.Correction) {
+	const question = " SUBJECT PREDICATE "
+
+	for _, c := range []struct{ name, path string }{
+		{"assert", "assert"}, {"retract", "retract"}, {"settle", "settle"}, {"gold", "answer gold"}, {"prepare", "claim prepare"},
+	} {
+		meant := c.path + question + "VALUE"
+		list = append(list,
+			cli.Correction{Typed: c.name + question + "--number=VALUE", Error: "unknown flag: --number", Meant: []string{meant}},
+			cli.Correction{Typed: c.name + question + "--text=VALUE", Error: "unknown flag: --text", Meant: []string{meant + " --type text"}},
+			cli.Correction{Typed: c.name + question + "--reference=VALUE", Error: "unknown flag: --reference", Meant: []string{meant + " --type reference"}},
+
+			// The word after these two is not repeated, because it may be the next flag, or JSON.
+			cli.Correction{Typed: c.name + " REST... --boolean", Error: "unknown flag: --boolean", Meant: []string{meant}, Note: "VALUE is true or false."},
+			cli.Correction{Typed: c.name + " REST... --object", Error: "unknown flag: --object", Meant: []string{meant},
+				Note: "VALUE is the plain value, such as 48, and not JSON. Add --type text for a text that looks like a number."})
+	}
+	return list
+}
 
 // comparisons correct the conditions whose operator is a word or a flag.
 func comparisons() (list []cli.Correction) {
@@ -196,12 +217,6 @@ var others = []cli.Correction{
 	{Typed: "set|use|" + settings + " lens|default-lens|default_lens LENS PREDICATE", Refuse: true, Meant: []string{setLens}, Note: lensNote},
 	{Typed: settings + " set lens|default-lens|default_lens LENS", Meant: []string{setLens}, Note: lensNote},
 	{Typed: "lens|lenses set|use|default LENS PREDICATE", Meant: []string{setLens}, Note: lensNote},
-
-	// Values.
-	{Typed: "assert SUBJECT PREDICATE --number|--boolean=VALUE", Error: "unknown flag", Meant: []string{"assert SUBJECT PREDICATE VALUE"}},
-	{Typed: "assert SUBJECT PREDICATE --text=VALUE", Error: "unknown flag", Meant: []string{"assert SUBJECT PREDICATE VALUE --type text"}},
-	{Typed: "assert SUBJECT PREDICATE --reference=VALUE", Error: "unknown flag", Meant: []string{"assert SUBJECT PREDICATE VALUE --type reference"}},
-	{Typed: "settle SUBJECT PREDICATE --object|--number|--text", Error: "unknown flag", Meant: []string{"settle SUBJECT PREDICATE VALUE"}},
 
 	// Reading.
 	{Typed: queries + "|find PREDICATE OPERATOR VALUE", CarryOut: true, Meant: []string{"answer find PREDICATE+OPERATOR+VALUE", "table --where PREDICATE+OPERATOR+VALUE"}},
