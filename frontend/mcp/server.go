@@ -67,7 +67,7 @@ func New(config Config) *sdk.Server {
 		server.AddTool(t.declaration(), t.handler(config))
 		hidden[t.name] = t.available(config) != nil
 	}
-	server.AddReceivingMiddleware(hideTools(hidden))
+	server.AddReceivingMiddleware(hideTools(hidden), adviseOnUnknownTools)
 	server.AddPrompt(extractPrompt(), extractHandler(config))
 	return server
 }

@@ -3,6 +3,7 @@ package mcp
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -26,6 +27,22 @@ func hideTools(hidden map[string]bool) sdk.Middleware {
 			}
 			return result, err
 		}
+	}
+}
+
+// adviseOnUnknownTools adds what to call instead to the library's error for a tool that does not exist.
+func adviseOnUnknownTools(next sdk.MethodHandler) sdk.MethodHandler {
+	return func(ctx context.Context, method string, request sdk.Request) (sdk.Result, error) {
+		result, err := next(ctx, method, request)
+		called, isCall := request.GetParams().(*sdk.CallToolParamsRaw)
+		if err == nil || !isCall || called == nil {
+			return result, err
+		}
+
+		if slices.ContainsFunc(tools(), func(t tool) bool { return t.name == called.Name }) {
+			return result, err
+		}
+		return nil, fmt.Errorf("%w: call ask to read an answer, state to store a claim, or another listed tool; for JSON, use the HTTP API", err)
 	}
 }
 

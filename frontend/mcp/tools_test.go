@@ -215,6 +215,11 @@ func testBadInput(t *testing.T, c *client.Client) {
 	agent.Refused(`ask {`+question+`,"lens":"majority"}`, "unknown_lens", "Next: a call like ask {")
 	agent.Refused(`ask {`+question+`,"cursor":"next"}`, "cursor")
 	agent.Refused(`trace {"hash":"000000000000"}`, "not_found", "ask {")
+
+	_, err := agent.CallTool(t.Context(), &sdk.CallToolParams{Name: "skeptic", Arguments: json.RawMessage(`{}`)})
+	if err == nil || !strings.Contains(err.Error(), `unknown tool "skeptic": call ask to read an answer, state to store a claim`) {
+		t.Errorf("a tool that does not exist: %v", err)
+	}
 }
 
 func testPoison(t *testing.T, c *client.Client) {
