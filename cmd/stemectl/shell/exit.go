@@ -81,7 +81,8 @@ func WithAdvice(err error) error {
 		return fmt.Errorf("%w\nno node listens there: start one with \"stemedb serve\", or give its address with --url or STEMEDB_URL, or a folder with --data-dir", err)
 	}
 	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Code == v1.CodeAPIKeyMissing {
-		return fmt.Errorf("%w\nset STEMEDB_API_KEY to the secret of your API key, or give it with --api-key", err)
+		return fmt.Errorf("%w\nset STEMEDB_API_KEY to the secret of your API key, or give it with --api-key; "+
+			"an installed package has its first key in /etc/stemedb/root.key", err)
 	}
 	return err
 }
