@@ -39,7 +39,7 @@ var ErrRefused error = &fault.Error{
 var ErrNoConnection error = &fault.Error{
 	Code:   v1.CodeOverloaded,
 	Detail: "seven eighths of this node's connections are busy, and it keeps the rest for probes and operators",
-	Fix:    "wait for Retry-After and send the same request again, or send fewer requests at once",
+	Fix:    "wait for Retry-After and send the same request again, or send fewer requests at once; behind HAProxy, an operator can lower the maxconn of streams",
 }
 
 // Line makes the requests of a node take turns. It is safe for concurrent use.
