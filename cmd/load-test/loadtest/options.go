@@ -21,7 +21,7 @@ const (
 	Mixed      = "mixed"      // one write in five operations
 	Hotspot    = "hotspot"    // every claim on one (subject, predicate)
 	Failover   = "failover"   // the leader is killed on the way
-	Contention = "contention" // the same, but the one reader sends as many reads as the many
+	Contention = "contention" // many readers, and in turn one that sends as many reads as they do
 	All        = "all"
 )
 
