@@ -33,7 +33,7 @@ func TestAdmittedEntriesComeApartAsTheyWere(t *testing.T) {
 		if err != nil || Kind(raw[0]) != KindAdmitted {
 			t.Fatal(raw[:1], err)
 		}
-		got, inner, err := DecodeAdmitted(raw[1:])
+		got, inner, err := decodeAdmitted(raw[1:])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +48,7 @@ func TestAdmittedEntriesComeApartAsTheyWere(t *testing.T) {
 			t.Fatal(diff)
 		}
 		for cut := range raw[1:] {
-			if _, rest, err := DecodeAdmitted(raw[1 : 1+cut]); err == nil && len(rest) >= len(inner) {
+			if _, rest, err := decodeAdmitted(raw[1 : 1+cut]); err == nil && len(rest) >= len(inner) {
 				t.Fatalf("reads %d of %d bytes", cut, len(raw)-1)
 			}
 		}
@@ -61,7 +61,7 @@ func TestAdmissionsInAdmissionsAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	var refused *Error
-	if _, _, err := DecodeAdmitted(raw[1:]); !errors.As(err, &refused) || refused.Code != CodeRecordInvalid {
+	if _, _, err := decodeAdmitted(raw[1:]); !errors.As(err, &refused) || refused.Code != CodeRecordInvalid {
 		t.Fatalf("got %v, want record_invalid", err)
 	}
 }

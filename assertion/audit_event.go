@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// ActFormat is the first cluster version with acts.
-	ActFormat = 5
+	// actFormat is the first cluster version with acts.
+	actFormat = 5
 	// MaxActText bounds each text of an act.
 	MaxActText = 2048
 )

@@ -55,7 +55,7 @@ func TestWhatIsNotNormalFitsNoLine(t *testing.T) {
 		"too many marks":       func(a *Assertion) { a.Object = Text("x" + strings.Repeat("\u0316", MaxCombiningMarks+1)) },
 		"spaced metadata":      func(a *Assertion) { a.SourceMetadata = []byte(`{"a": 1}`) },
 		"empty metadata":       func(a *Assertion) { a.SourceMetadata = []byte{} },
-		"too much content":     func(a *Assertion) { a.Object = Text(strings.Repeat("x", MaxContentBytes)) },
+		"too much content":     func(a *Assertion) { a.Object = Text(strings.Repeat("x", maxContentBytes)) },
 		"too many signatures":  func(a *Assertion) { a.Signatures = make([]Signature, MaxSignatures+1) },
 		"a later version":      func(a *Assertion) { a.Signatures[0].Version = SignatureV2 + 1 },
 	} {

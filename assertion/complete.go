@@ -21,9 +21,9 @@ const (
 	MetaAmends = "stemedb:amends"
 )
 
-// CompleteFormat is the cluster version from which on a claim may be Complete. Nodes that do not know
+// completeFormat is the cluster version from which on a claim may be Complete. Nodes that do not know
 // the mark would give other answers.
-const CompleteFormat uint16 = 8
+const completeFormat uint16 = 8
 
 // AmendsFormat is the same for a claim with MetaAmends.
 const AmendsFormat uint16 = 11

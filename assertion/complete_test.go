@@ -19,7 +19,7 @@ func TestOnlyATrueMarkAtTheTopMakesAClaimComplete(t *testing.T) {
 		a := &assertion.Assertion{SourceMetadata: []byte(metadata)}
 		for _, entry := range []assertion.Entry{a, &assertion.Correction{Claim: a}, &assertion.Admitted{Entry: a}} {
 			format := assertion.FormatOf(entry)
-			if a.Complete() != want || (format == assertion.CompleteFormat) != want {
+			if a.Complete() != want || (format == 8) != want {
 				t.Errorf("%s in a %T: complete is %v, and the format %d", metadata, entry, a.Complete(), format)
 			}
 		}
@@ -59,12 +59,12 @@ func TestMarkComplete(t *testing.T) {
 
 func TestAFirstValueSurvivesTheLog(t *testing.T) {
 	sent := &assertion.Admitted{Entry: &assertion.Alias{Name: "a", Canonical: "b"}, Admission: assertion.Admission{First: &assertion.FirstValue{Checked: 7, Scope: "east/"}}}
-	record, err := sent.MarshalBinary()
+	record, err := assertion.AppendEntry(nil, sent)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	got, _, err := assertion.DecodeAdmitted(record)
+	_, _, got, err := assertion.OpenEntry(record)
 	if err != nil || got.First == nil || *got.First != *sent.Admission.First || assertion.FormatOf(sent) != assertion.FirstValueFormat {
 		t.Errorf("got %+v, %v", got, err)
 	}

@@ -331,9 +331,9 @@ func TestImportStepProperties(t *testing.T) {
 			s.Hashes, hashes = append(s.Hashes, h), append(hashes, h[:])
 		}
 		s.Sign(testKey(rapid.ByteRange(0, 100).Draw(t, "key")))
-		content, format := []any{s.Import[:], s.Source[:], "edition", hashes, s.Timestamp, s.Last, s.KeepsDates, s.Added, s.Changed, s.Removed, s.AgentID[:]}, ImportFormat
+		content, format := []any{s.Import[:], s.Source[:], "edition", hashes, s.Timestamp, s.Last, s.KeepsDates, s.Added, s.Changed, s.Removed, s.AgentID[:]}, importFormat
 		if s.Position > 0 {
-			content, format = append(content, s.Position), PositionFormat
+			content, format = append(content, s.Position), positionFormat
 		}
 		checkSigned(t, s, new(ImportStep), DecodeImportStepJSON, content)
 		if got := FormatOf(s); got != format {

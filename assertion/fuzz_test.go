@@ -245,7 +245,7 @@ func FuzzDecodeAdmitted(f *testing.F) {
 		f.Add(raw[1:])
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		a, entry, err := DecodeAdmitted(b)
+		a, entry, err := decodeAdmitted(b)
 		if err != nil {
 			return
 		}

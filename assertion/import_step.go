@@ -9,11 +9,11 @@ import (
 // importStepContext separates the steps of imports from everything else that is hashed and signed.
 const importStepContext = "stemedb 2026 import step content v1"
 
-// ImportFormat is the cluster version from which on the log may hold an ImportStep.
-const ImportFormat uint16 = 5
+// importFormat is the cluster version from which on the log may hold an ImportStep.
+const importFormat uint16 = 5
 
-// PositionFormat is the cluster version from which on an edition may have a Position.
-const PositionFormat uint16 = 6
+// positionFormat is the cluster version from which on an edition may have a Position.
+const positionFormat uint16 = 6
 
 // RepeatedFormat is the cluster version from which on a step may have the action ImportRepeated.
 const RepeatedFormat uint16 = 7

@@ -218,7 +218,7 @@ func TestRejectsInvalid(t *testing.T) {
 		{"object text with NUL", set("object", map[string]any{"Text": "a\x00"}), CodeObjectInvalid, "object.value"},
 		{"object reference with control", set("object", map[string]any{"Reference": "a\tb"}), CodeObjectInvalid, "object.value"},
 		{"object reference empty", set("object", map[string]any{"Reference": ""}), CodeObjectInvalid, "object.value"},
-		{"object too large", set("object", map[string]any{"Text": strings.Repeat("x", MaxContentBytes)}), CodeTooLarge, ""},
+		{"object too large", set("object", map[string]any{"Text": strings.Repeat("x", maxContentBytes)}), CodeTooLarge, ""},
 		{"JSON too large", set("object", map[string]any{"Text": strings.Repeat("x", MaxJSONBytes)}), CodeTooLarge, ""},
 		{"object 1e999", setNumber("1e999"), CodeNumberNotFinite, "object.value"},
 		{"object -1e999", setNumber("-1e999"), CodeNumberNotFinite, "object.value"},

@@ -130,10 +130,6 @@ func ParseKind(s string) (Kind, error) {
 	return 0, &Error{Code: CodeInvalidField, Detail: quoted(s) + " is no kind of entry", Fix: "use assertion, vote, source, …"}
 }
 
-// AttributionFormat is the cluster version from which on decisions on questions and
-// descriptions of predicates record the API key that made them.
-const AttributionFormat uint16 = 5
-
 // optionsFormat is the cluster version from which on a description may set Changes or LooseText.
 const optionsFormat uint16 = 5
 
@@ -156,13 +152,13 @@ func FormatOf(e Entry) uint16 {
 			return TeamFormat
 		}
 		if e.Position > 0 {
-			return PositionFormat
+			return positionFormat
 		}
-		return ImportFormat
+		return importFormat
 	case *AuditEvent:
-		return ActFormat
+		return actFormat
 	case *Settlements:
-		format := ConditionFormat
+		format := conditionFormat
 		for i := range e.Decisions {
 			format = max(format, FormatOf(e.Settlement(i)))
 		}
@@ -186,7 +182,7 @@ func FormatOf(e Entry) uint16 {
 	case *Horizon:
 		return expiryFormat
 	case *SignOut:
-		return SignOutFormat
+		return signOutFormat
 	case *APIKey:
 		if e.SourcePrefixes {
 			return sourcePrefixFormat
@@ -229,7 +225,7 @@ func FormatOf(e Entry) uint16 {
 			return looseCodeFormat
 		}
 		if e.RivalsWithin != "" || e.Lens != "" || e.Prefer != nil || e.Type == TypeInteger {
-			return RulesFormat
+			return rulesFormat
 		}
 		if e.Changes || e.LooseText {
 			return optionsFormat
@@ -248,7 +244,7 @@ func FormatOf(e Entry) uint16 {
 			return AmendsFormat
 		}
 		if e.Complete() {
-			return CompleteFormat
+			return completeFormat
 		}
 	case *Correction:
 		if e.Claim != nil {
@@ -261,7 +257,7 @@ func FormatOf(e Entry) uint16 {
 		}
 	case *QuarantineReview:
 		if len(e.Reviewer) > maxFindingBytes {
-			return RolesFormat
+			return rolesFormat
 		}
 	case *Admitted:
 		if e.Admission.DescribedBefore > 0 {
@@ -274,10 +270,10 @@ func FormatOf(e Entry) uint16 {
 			return max(StageFormat, FormatOf(e.Entry))
 		}
 		if e.Admission.Act != nil {
-			return max(ActFormat, FormatOf(e.Entry))
+			return max(actFormat, FormatOf(e.Entry))
 		}
 		if len(e.Admission.Authority) > maxKeyID {
-			return max(RolesFormat, FormatOf(e.Entry))
+			return max(rolesFormat, FormatOf(e.Entry))
 		}
 		return FormatOf(e.Entry)
 	}

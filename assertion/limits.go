@@ -24,15 +24,15 @@ const (
 	// MaxSignatures bounds the signatures on one assertion, co-signers
 	// included.
 	MaxSignatures = 16
-	// MaxRecordBytes bounds a whole assertion: its binary record with every
+	// maxRecordBytes bounds a whole assertion: its binary record with every
 	// signature that it may ever carry.
-	MaxRecordBytes = 64 << 10
-	// MaxContentBytes bounds the canonical content. What it leaves below
-	// MaxRecordBytes is room for MaxSignatures signatures, so that a co-signer
+	maxRecordBytes = 64 << 10
+	// maxContentBytes bounds the canonical content. What it leaves below
+	// maxRecordBytes is room for MaxSignatures signatures, so that a co-signer
 	// can never push an accepted assertion over the limit.
-	MaxContentBytes = 62 << 10
+	maxContentBytes = 62 << 10
 	// MaxJSONBytes bounds the JSON text of one assertion. It is wider than
-	// MaxRecordBytes because escapes, hexadecimal and decimal vectors take more
+	// maxRecordBytes because escapes, hexadecimal and decimal vectors take more
 	// space in text than in the record.
 	MaxJSONBytes = 256 << 10
 	// MaxReasonBytes bounds the reason of a supersession, in UTF-8 bytes after

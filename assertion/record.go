@@ -79,8 +79,8 @@ func (a *Assertion) decodeRecord(b []byte) ([]byte, error) {
 	}
 	r.array(2, 2)
 	content := r.bytes()
-	if len(content) > MaxContentBytes {
-		r.fail("%d bytes of content, more than %d", len(content), MaxContentBytes)
+	if len(content) > maxContentBytes {
+		r.fail("%d bytes of content, more than %d", len(content), maxContentBytes)
 	}
 	if n := r.array(0, MaxSignatures); n > 0 {
 		if n > cap(a.Signatures) {

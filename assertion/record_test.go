@@ -122,8 +122,8 @@ func TestRecordRefusesUnknownVersion(t *testing.T) {
 func TestRecordLimit(t *testing.T) {
 	a := &Assertion{Subject: "s", Predicate: "p", SourceClass: Anecdotal, Timestamp: 1 << 40}
 	a.Object = Text("")
-	a.Object = Text(repeat("x", MaxContentBytes-len(a.ContentBytes())-2)) // the head of the text grows by two bytes
-	if n := len(a.ContentBytes()); n != MaxContentBytes {
+	a.Object = Text(repeat("x", maxContentBytes-len(a.ContentBytes())-2)) // the head of the text grows by two bytes
+	if n := len(a.ContentBytes()); n != maxContentBytes {
 		t.Fatalf("%d bytes of content", n)
 	}
 	if err := a.Validate(); err != nil {
@@ -136,7 +136,7 @@ func TestRecordLimit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(record) > MaxRecordBytes {
+	if len(record) > maxRecordBytes {
 		t.Errorf("%d bytes of record", len(record))
 	}
 	if _, _, err := DecodeRecord(record); err != nil {
@@ -227,7 +227,7 @@ func TestContentRefusesOtherEncodings(t *testing.T) {
 // before anything is made of them.
 func TestRecordRefusesTooMuch(t *testing.T) {
 	a := benchAssertion(1)
-	a.Object = Text(repeat("x", MaxContentBytes))
+	a.Object = Text(repeat("x", maxContentBytes))
 	crowded := benchAssertion(1)
 	for range MaxSignatures {
 		crowded.Signatures = append(crowded.Signatures, crowded.Signatures[0])

@@ -23,9 +23,9 @@ const (
 // RoleWriteAndReviewer is the one combination of roles that an API key can have. A job needs both.
 const RoleWriteAndReviewer = combined | 1<<RoleWrite | 1<<RoleReviewer
 
-// RolesFormat is the first cluster version with the roles reviewer, backup and auditor, and with
+// rolesFormat is the first cluster version with the roles reviewer, backup and auditor, and with
 // people as the authority of an entry.
-const RolesFormat uint16 = 5
+const rolesFormat uint16 = 5
 
 const useARole = "use read-only, write, reviewer, auditor, backup or admin, or write+reviewer for both"
 
@@ -110,7 +110,7 @@ func (r Role) format() uint16 {
 		return TeamFormat
 	}
 	if slices.Contains([]Role{RoleReviewer, RoleBackup, RoleAuditor}, r) {
-		return RolesFormat
+		return rolesFormat
 	}
 	return 1
 }

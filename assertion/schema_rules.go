@@ -13,9 +13,9 @@ import (
 // predicate's lens, and in a request it asks for the answer by the predicate's standing rules.
 const DefaultLens = "default"
 
-// RulesFormat is the cluster version from which on a description may set Prefer, Lens or RivalsWithin,
+// rulesFormat is the cluster version from which on a description may set Prefer, Lens or RivalsWithin,
 // or have TypeInteger.
-const RulesFormat uint16 = 6
+const rulesFormat uint16 = 6
 
 const (
 	maxPreferred    = 8

@@ -9,9 +9,9 @@ import (
 const (
 	// ItemizedFormat is the cluster version from which on decisions are itemized.
 	ItemizedFormat uint16 = 6
-	// MaxDecidedValues bounds the values of a decision, with those that it keeps. An erasure has a
+	// maxDecidedValues bounds the values of a decision, with those that it keeps. An erasure has a
 	// bit for each of them.
-	MaxDecidedValues = 40
+	maxDecidedValues = 40
 	// maxDecidedBytes bounds the texts of several values together.
 	maxDecidedBytes = 32 << 10
 )
@@ -186,8 +186,8 @@ func (s *Settlement) validateValues() error {
 	}
 	for i, v := range values {
 		size += len(v.Value.text)
-		if i >= MaxDecidedValues || i > 0 && size > maxDecidedBytes {
-			return fault("also", fmt.Sprintf("more than %d values or %d bytes, counting earlier decisions on other values", MaxDecidedValues, maxDecidedBytes),
+		if i >= maxDecidedValues || i > 0 && size > maxDecidedBytes {
+			return fault("also", fmt.Sprintf("more than %d values or %d bytes, counting earlier decisions on other values", maxDecidedValues, maxDecidedBytes),
 				"decide only on the values that are in dispute, or reopen the question first")
 		}
 		if slices.ContainsFunc(values[:i], func(other DecidedValue) bool { return other.Value == v.Value }) {
@@ -245,7 +245,7 @@ func (s *Settlement) appendItems(b []byte) []byte {
 }
 
 func (r *cborReader) decided() (values []DecidedValue) {
-	for range r.array(0, MaxDecidedValues) {
+	for range r.array(0, maxDecidedValues) {
 		r.array(2, 2)
 		values = append(values, DecidedValue{r.object(), r.bool()})
 	}

@@ -26,7 +26,7 @@ func TestAnItemizedDecisionSurvivesItsEncodings(t *testing.T) {
 		if again, err := DecodeSettlementJSON(text); err != nil || !reflect.DeepEqual(again, s) || again.Validate() != nil {
 			t.Errorf("%s comes back as %+v: %v", text, again, err)
 		}
-		if FormatOf(s) != format || FormatOf(s.If(7)) != max(format, ConditionFormat) {
+		if FormatOf(s) != format || FormatOf(s.If(7)) != max(format, conditionFormat) {
 			t.Errorf("%s needs the formats %d and %d", text, FormatOf(s), FormatOf(s.If(7)))
 		}
 	}
@@ -40,7 +40,7 @@ func TestTheValuesOfADecisionAreChecked(t *testing.T) {
 		"an empty value":          func(s *Settlement) { s.Also[0].Value = ObjectValue{} },
 		"too long":                func(s *Settlement) { s.Also[0].Value = Text(fmt.Sprintf("%040000d", 1)) },
 		"too many": func(s *Settlement) {
-			for i := range MaxDecidedValues - 2 {
+			for i := range maxDecidedValues - 2 {
 				s.Basis.Kept = append(s.Basis.Kept, DecidedValue{Value: Number(float64(i))})
 			}
 		},
@@ -65,7 +65,7 @@ func TestErasingAValueLeavesTheRestOfADecision(t *testing.T) {
 			t.Errorf("erasing %03b leaves %q, want %q: %v", erased, got, want, s.Validate())
 		}
 	}
-	if FieldOfDecided(MaxDecidedValues-1) >= OnlyAuthority {
+	if FieldOfDecided(maxDecidedValues-1) >= OnlyAuthority {
 		t.Error("the last value has no bit of its own")
 	}
 }

@@ -10,8 +10,8 @@ const (
 	MaxSettlements = 1000
 	// MaxSettlementsBytes bounds their JSON form.
 	MaxSettlementsBytes = 1 << 20
-	// ConditionFormat is the cluster version from which on the log may hold Settlements.
-	ConditionFormat uint16 = 5
+	// conditionFormat is the cluster version from which on the log may hold Settlements.
+	conditionFormat uint16 = 5
 )
 
 // Settlements are decisions with one reason, each of which is stored only if nobody has decided on

@@ -7,18 +7,18 @@ import (
 )
 
 const (
-	// ShortHashDigits is the length of a short hash. Among a hundred million
+	// shortHashDigits is the length of a short hash. Among a hundred million
 	// hashes, about one in three million shares its short form with another.
-	ShortHashDigits = 12
+	shortHashDigits = 12
 	// MinHashDigits is the length of the shortest prefix that may stand for a hash.
 	MinHashDigits = 6
 )
 
-// Short returns the first ShortHashDigits digits, for display. What is signed or
+// Short returns the first 12 digits, for display. What is signed or
 // stored always names the full hash.
-func (h Hash) Short() string { return hex.EncodeToString(h[:ShortHashDigits/2]) }
+func (h Hash) Short() string { return hex.EncodeToString(h[:shortHashDigits/2]) }
 
-// Short returns the first ShortHashDigits digits, for display.
+// Short returns the first 12 digits, for display.
 func (a AgentID) Short() string { return Hash(a).Short() }
 
 // HashPrefix is the first digits of a hash, as the range of the hashes that

@@ -7,10 +7,10 @@ import (
 )
 
 const (
-	// SignOutFormat is the first cluster version with sign-outs.
-	SignOutFormat = 5
-	// MaxSignOuts bounds the sessions that a SignOut lists one by one.
-	MaxSignOuts = 1024
+	// signOutFormat is the first cluster version with sign-outs.
+	signOutFormat = 5
+	// maxSignOuts bounds the sessions that a SignOut lists one by one.
+	maxSignOuts = 1024
 )
 
 // SessionRef names a session of the console. It is of no use for signing in.
@@ -48,7 +48,7 @@ func (s *SignOut) Ends(session SessionRef) bool {
 // Merge returns a SignOut that ends every session that s or other ends.
 //
 // It stays small because it does not list the sessions that have expired by now, nor the
-// oldest beyond MaxSignOuts. Through is raised to cover them instead, so neither a wrong
+// oldest beyond maxSignOuts. Through is raised to cover them instead, so neither a wrong
 // clock nor a flood of sign-outs can bring a session back. At worst they end the identity's
 // older sessions early.
 func (s *SignOut) Merge(other *SignOut, now uint64) *SignOut {
@@ -56,7 +56,7 @@ func (s *SignOut) Merge(other *SignOut, now uint64) *SignOut {
 	slices.SortFunc(sessions, SessionRef.compare)
 	sessions = slices.Compact(sessions)
 	through := max(s.Through, other.Through)
-	for len(sessions) > MaxSignOuts || len(sessions) > 0 && sessions[0].ExpiresAt <= max(now, through) {
+	for len(sessions) > maxSignOuts || len(sessions) > 0 && sessions[0].ExpiresAt <= max(now, through) {
 		through, sessions = max(through, sessions[0].ExpiresAt), sessions[1:]
 	}
 	return &SignOut{Identity: other.Identity, Through: through, Sessions: sessions}
@@ -84,7 +84,7 @@ func (s *SignOut) UnmarshalBinary(b []byte) error {
 		return err
 	}
 	r.array(3, 3)
-	d := SignOut{Identity: r.text(), Through: r.uint(), Sessions: make([]SessionRef, r.array(0, MaxSignOuts))}
+	d := SignOut{Identity: r.text(), Through: r.uint(), Sessions: make([]SessionRef, r.array(0, maxSignOuts))}
 	for i := range d.Sessions {
 		r.array(2, 2)
 		d.Sessions[i].ExpiresAt = r.uint()

@@ -40,11 +40,11 @@ func TestMergedSignOutsBringNoSessionBack(t *testing.T) {
 
 func TestAFloodOfSignOutsIsBounded(t *testing.T) {
 	flood := new(SignOut)
-	for i := range uint64(MaxSignOuts) {
+	for i := range uint64(maxSignOuts) {
 		flood.Sessions = append(flood.Sessions, SessionRef{ExpiresAt: 100 + i})
 	}
 	held := flood.Merge(&SignOut{Sessions: []SessionRef{{ExpiresAt: 5000}}}, 0)
-	if len(held.Sessions) != MaxSignOuts || !held.Ends(SessionRef{ExpiresAt: 100}) || !held.Ends(SessionRef{ExpiresAt: 5000}) {
+	if len(held.Sessions) != maxSignOuts || !held.Ends(SessionRef{ExpiresAt: 100}) || !held.Ends(SessionRef{ExpiresAt: 5000}) {
 		t.Errorf("%d sessions are listed, and all through %d have ended", len(held.Sessions), held.Through)
 	}
 	if held.Ends(SessionRef{ExpiresAt: 101, ID: [16]byte{1}}) {

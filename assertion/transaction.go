@@ -63,7 +63,7 @@ func (t *Transaction) UnmarshalBinary(b []byte) error {
 	}
 
 	for _, record := range records {
-		admission, entry, err := DecodeAdmitted(record)
+		admission, entry, err := decodeAdmitted(record)
 		if err != nil {
 			return err
 		}

@@ -40,10 +40,10 @@ func (a *Assertion) Validate() error {
 		return err
 	}
 	// Only content that might be too long is encoded to see whether it is.
-	if a.contentSizeHint() > MaxContentBytes {
-		if n := len(a.ContentBytes()); n > MaxContentBytes {
+	if a.contentSizeHint() > maxContentBytes {
+		if n := len(a.ContentBytes()); n > maxContentBytes {
 			return &Error{Code: CodeTooLarge,
-				Detail: fmt.Sprintf("%d bytes of content, more than %d", n, MaxContentBytes),
+				Detail: fmt.Sprintf("%d bytes of content, more than %d", n, maxContentBytes),
 				Fix:    "shorten the text, the metadata or the vector"}
 		}
 	}

@@ -93,7 +93,7 @@ func EncodeFormat(now uint64, format uint16) []byte {
 }
 
 // EncodeFormatWithAct is EncodeFormat with the act that says who raises the format, which must
-// be assertion.ActFormat or higher.
+// be 5 or higher.
 func EncodeFormatWithAct(now uint64, format uint16, act *assertion.AuditEvent) []byte {
 	record, _ := act.MarshalBinary() // never fails
 	return append(binary.BigEndian.AppendUint16(appendHead(2+len(record), commandFormat, 2, now), format), record...)
