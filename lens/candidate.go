@@ -91,9 +91,9 @@ func (in *Input) candidates() []Candidate {
 	return all
 }
 
-// Undenied is the tally of an input without the values that are denied with more support
+// undenied is the tally of an input without the values that are denied with more support
 // than they have. From RulesV5 on, ageing lets no guess win between a value and its denials.
-func Undenied(in Input) *assertion.Tally {
+func undenied(in Input) *assertion.Tally {
 	if in.Denied == nil {
 		return in.Tally
 	}

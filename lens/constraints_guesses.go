@@ -14,7 +14,7 @@ import (
 func ConstraintsOf(inputs map[string]Input, weigh func(predicate string) (Input, error)) (ConstraintsResult, error) {
 	tallies, aged := map[string]*assertion.Tally{}, false
 	for predicate, in := range inputs {
-		tallies[predicate] = Undenied(in)
+		tallies[predicate] = undenied(in)
 		aged = aged || in.hasAged()
 	}
 	things := constraintsIn(tallies)

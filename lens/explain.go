@@ -8,8 +8,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// MaxWeights bounds the voices that an explanation lists.
-const MaxWeights = 1000
+// maxWeights bounds the voices that an explanation lists.
+const maxWeights = 1000
 
 // VoiceWeight is one voice behind an answer, with what its claim weighs.
 type VoiceWeight struct {
@@ -70,6 +70,6 @@ func Explain(in Input, e *Explanation) {
 	slices.SortFunc(all, func(a, b VoiceWeight) int {
 		return cmp.Or(cmp.Compare(b.Support, a.Support), bytes.Compare(a.Claim[:], b.Claim[:]), bytes.Compare(a.Agent[:], b.Agent[:]))
 	})
-	e.Unlisted = max(0, len(all)-MaxWeights)
+	e.Unlisted = max(0, len(all)-maxWeights)
 	e.Weights = all[:len(all)-e.Unlisted]
 }

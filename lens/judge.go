@@ -404,7 +404,7 @@ func (j *judge) conflict(judgement *Judgement, balances []balance) (c Conflict) 
 			c = one
 		}
 	}
-	c.Status, c.Aged = judgement.Verdict.status(), judgement.Verdict == Disputed && aged < DisputedFrom
+	c.Status, c.Aged = judgement.Verdict.status(), judgement.Verdict == Disputed && aged < disputedFrom
 	c.Aged = c.Aged && newestAgainst < newestFor && judgement.Newer == nil // the newest evidence is not old
 	return c
 }

@@ -24,8 +24,8 @@ func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance)
 	for _, c := range j.outvotedRivals(out, showing) {
 		b := j.balanceAgainst(c, out.Shown[0])
 		dissent := j.dissent(b)
-		if diluted && dissent < DisputedFrom { // another rival weighs against this one too, but must not end the dispute
-			dissent = max(dissent, min(j.dissent(j.withoutRivals(out, c).balanceAgainst(c, out.Shown[0])), DisputedFrom))
+		if diluted && dissent < disputedFrom { // another rival weighs against this one too, but must not end the dispute
+			dissent = max(dissent, min(j.dissent(j.withoutRivals(out, c).balanceAgainst(c, out.Shown[0])), disputedFrom))
 		}
 		if dissent > out.Dissent || out.Dissent == 0 && j.outvoted == nil {
 			out.Dissent, j.outvoted = dissent, c
@@ -33,7 +33,7 @@ func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance)
 		balances = append(balances, b)
 	}
 	out.Verdict = Weaker(out.Verdict, Leading)
-	if out.Dissent >= DisputedFrom {
+	if out.Dissent >= disputedFrom {
 		out.Verdict = Weaker(out.Verdict, Disputed)
 	}
 	return balances

@@ -71,7 +71,7 @@ type Explanation struct {
 	Method       string
 	MethodChoice string
 	// Weights are the voices behind the answer, filled in by Explain, the
-	// heaviest first and at most MaxWeights; Unlisted counts the rest.
+	// heaviest first and at most maxWeights; Unlisted counts the rest.
 	Weights  []VoiceWeight
 	Unlisted int
 }

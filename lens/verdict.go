@@ -16,7 +16,7 @@ const (
 	Confirmed AnswerVerdict = "confirmed"
 	// SingleSource means one source, and no rival.
 	SingleSource AnswerVerdict = "single_source"
-	// Leading means dissent below DisputedFrom, or an update that no second source has confirmed.
+	// Leading means dissent below disputedFrom, or an update that no second source has confirmed.
 	Leading AnswerVerdict = "leading"
 	// Disputed means more dissent.
 	Disputed AnswerVerdict = "disputed"
@@ -30,8 +30,8 @@ const (
 	Unclaimed AnswerVerdict = "none"
 )
 
-// DisputedFrom is the dissent from which a value is Disputed.
-const DisputedFrom = 0.11
+// disputedFrom is the dissent from which a value is Disputed.
+const disputedFrom = 0.11
 
 // tiedWithin is the part by which the support of tied values may differ.
 const tiedWithin = 0.01
@@ -200,7 +200,7 @@ func (j *judge) verdictOf(s shownValue, b balance) AnswerVerdict {
 	switch sources := j.sources(s, b.pro.voices); {
 	case s.tied:
 		return Tied
-	case j.dissent(b) >= DisputedFrom:
+	case j.dissent(b) >= disputedFrom:
 		return Disputed
 	case b.contra.voices > 0, sources < 2 && j.overtookOthers(s):
 		return Leading
