@@ -13,9 +13,11 @@ from nodes import ROOT, STEMEDB, cluster, run
 EXAMPLE = re.compile(r"```python\n([^`]*)```\n(?:[^`#]|`[^`]+`)*```text\n([^`]*)```")
 DATE = re.compile(r"\d{4}-\d\d-\d\d")
 APPLICATION_GUIDE = (ROOT / "docs/start/application.md").read_text("utf-8")
+FIELDS_GUIDE = ROOT / "docs/use/fields.md"  # its examples need a server, and build on each other
 EXAMPLES = [
     pytest.param(program, shown, id=page.stem)
     for page in [*sorted(ROOT.glob("docs/use/*.md")), ROOT / "docs/reference/memory.md"]
+    if page != FIELDS_GUIDE
     for program, shown in EXAMPLE.findall(page.read_text("utf-8"))
 ]
 
@@ -34,9 +36,10 @@ def test_example(program: str, shown: str, tmp_path: Path) -> None:
     assert DATE.sub("", printed) == DATE.sub("", shown)
 
 
-def test_the_application_guide(tmp_path: Path) -> None:
-    examples = EXAMPLE.findall(APPLICATION_GUIDE)
-    assert len(examples) == APPLICATION_GUIDE.count("```python") - 1  # all but the fixture
+def test_the_guides_for_applications(tmp_path: Path) -> None:
+    guides = APPLICATION_GUIDE + FIELDS_GUIDE.read_text("utf-8")
+    examples = EXAMPLE.findall(guides)
+    assert len(examples) == guides.count("```python") - 1  # all but the fixture
 
     with cluster(tmp_path) as (node,):  # of its own, because the examples set a schema
         variables = {
