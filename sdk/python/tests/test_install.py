@@ -34,7 +34,7 @@ def test_the_other_examples(url: str, tmp_path: Path) -> None:
     command = (sys.executable, "-c", "\n".join(readme_blocks("python")[1:]))
     paths = {"PYTHONPATH": str(PACKAGE / "src"), "PATH": f"{ROOT / 'bin'}:{os.environ['PATH']}"}
     printed = run(*command, cwd=tmp_path, STEMEDB_URL=url, **paths)
-    writing = "".join(readme_blocks("text")[1:3])
+    writing = readme_blocks("text")[1]
     assert re.match(re.escape(writing) + r"410 single_source .*\n\[{'subject': 'Bridge'", printed)
     assert printed.count("Tunnel") == 5
 

@@ -25,7 +25,7 @@ async function runReadme(t: TestContext, cwd: string): Promise<void> {
   t.after(() => cluster.stop());
   const readme = readFileSync(join(cwd, "node_modules/stemedb/README.md"), "utf8");
   const examples = [...readme.matchAll(/```js\n(.*?)```\s+```text\n(.*?)```/gs)];
-  assert.equal(examples.length, 4);
+  assert.equal(examples.length, 3);
   for (const [, code = "", output] of examples) {
     writeFileSync(join(cwd, "start.mjs"), code);
     const env = { STEMEDB_URL: cluster.url, STEMEDB_KEYRING: join(cwd, "keys"), FORCE_COLOR: "0" };
