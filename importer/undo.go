@@ -251,15 +251,19 @@ func withSuccessors(ctx context.Context, node *client.Client, agent assertion.Ag
 // signer returns the key with which to undo a step of an agent on a source.
 func (u *undoing) signer(ctx context.Context, agent assertion.AgentID, source assertion.Hash) (by *signer, err error) {
 	if u.successors[agent] == nil {
-		if u.successors[agent], err = withSuccessors(ctx, u.node, agent); err != nil {
+		u.successors[agent], err = withSuccessors(ctx, u.node, agent)
+		if err != nil {
 			return nil, err
 		}
 	}
+
 	if u.admin != nil {
 		return u.admin, nil
 	}
-	if by, err = newestAtHand(u.keys, u.successors[agent], source); errors.Is(err, ErrKeyMissing) {
-		err = fmt.Errorf("%w: %w, which made the import; use the keyring of the import, or have an administrator add --as-admin", ErrNotUndone, err)
+
+	by, err = newestAtHand(u.keys, u.successors[agent], source)
+	if errors.Is(err, ErrKeyMissing) {
+		return nil, fmt.Errorf("%w: %w, which made the import; use the keyring of the import, or have an administrator add --as-admin", ErrNotUndone, err)
 	}
 	return by, err
 }
