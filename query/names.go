@@ -109,6 +109,21 @@ func (r Reader) PredicateNames(name string) ([]string, *assertion.Schema, error)
 	return described.Entry.Names(), described.Entry, nil
 }
 
+// MainNames returns a function that maps all names of an entity to the same one.
+func (r Reader) MainNames(a Ask) (func(string) (string, error), error) {
+	aliased, err := r.View.HasAliases()
+	return func(name string) (string, error) {
+		if !aliased || !a.Aliases {
+			return name, nil
+		}
+		names, err := SubjectField.Joined(r, name)
+		if err != nil {
+			return "", err
+		}
+		return names[0], nil
+	}, err
+}
+
 // MainPredicates replaces names of predicates by their main names, and returns each once, sorted.
 func (r Reader) MainPredicates(names []string) ([]string, error) {
 	for i, name := range names {
@@ -141,6 +156,39 @@ func (r Reader) StatedPredicates(a Ask) (predicates []string, complete bool, err
 	}
 	complete = len(predicates) <= MaxNames
 	return SortedSet(slices.DeleteFunc(predicates, assertion.IsReserved)), complete, nil
+}
+
+// SettledPredicates returns the main names of the predicates on which an entity has a decision.
+// That answers a question even if no claim does.
+func (r Reader) SettledPredicates(a Ask) (predicates []string, err error) {
+	subjects, _, err := r.SubjectNames(a)
+	if err != nil {
+		return nil, err
+	}
+	for _, subject := range subjects {
+		ever, err := r.View.HasSettlements(subject)
+		if err != nil {
+			return nil, err
+		}
+		for after := (assertion.Question{Subject: subject}); ever && len(predicates) < MaxNames; {
+			next, err := r.View.Settlements(subject+"\x00", after, Until(a.Filter.AsOf), 1)
+			if err != nil {
+				return nil, err
+			}
+			if len(next) == 0 {
+				break
+			}
+			after.Predicate = next[0].Entry.Predicate
+			names, _, err := r.PredicateNames(after.Predicate)
+			if err != nil {
+				return nil, err
+			}
+			if !assertion.IsMatching(after.Predicate) {
+				predicates = append(predicates, names[0])
+			}
+		}
+	}
+	return predicates, nil
 }
 
 // SortedSet sorts names in place and drops repetitions.

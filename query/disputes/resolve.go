@@ -10,7 +10,6 @@ import (
 	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/find"
 )
 
 // resolvedTogether bounds the questions of the list whose claims are read at once.
@@ -25,7 +24,7 @@ func (s staleSet) markSubjects(r query.Reader, subjects []string) error {
 		if err != nil {
 			return err
 		}
-		settled, err := find.SettledPredicates(r, query.Ask{}.About(subject, ""))
+		settled, err := r.SettledPredicates(query.Ask{}.About(subject, ""))
 		if err != nil {
 			return err
 		}

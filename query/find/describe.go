@@ -94,7 +94,7 @@ func AnsweredPredicates(r query.Reader, a query.Ask, l lens.Lens) (predicates []
 			mainNames = append(mainNames, names[0])
 		}
 	}
-	settled, err := SettledPredicates(r, a)
+	settled, err := r.SettledPredicates(a)
 	if err != nil {
 		return nil, false, err
 	}
@@ -103,39 +103,6 @@ func AnsweredPredicates(r query.Reader, a query.Ask, l lens.Lens) (predicates []
 		return err == nil && !q.Lacks(resolution), err
 	})
 	return predicates, complete, err
-}
-
-// SettledPredicates returns the main names of the predicates on which an entity has a decision.
-// That answers a question even if no claim does.
-func SettledPredicates(r query.Reader, a query.Ask) (predicates []string, err error) {
-	subjects, _, err := r.SubjectNames(a)
-	if err != nil {
-		return nil, err
-	}
-	for _, subject := range subjects {
-		ever, err := r.View.HasSettlements(subject)
-		if err != nil {
-			return nil, err
-		}
-		for after := (assertion.Question{Subject: subject}); ever && len(predicates) < query.MaxNames; {
-			next, err := r.View.Settlements(subject+"\x00", after, query.Until(a.Filter.AsOf), 1)
-			if err != nil {
-				return nil, err
-			}
-			if len(next) == 0 {
-				break
-			}
-			after.Predicate = next[0].Entry.Predicate
-			names, _, err := r.PredicateNames(after.Predicate)
-			if err != nil {
-				return nil, err
-			}
-			if !assertion.IsMatching(after.Predicate) {
-				predicates = append(predicates, names[0])
-			}
-		}
-	}
-	return predicates, nil
 }
 
 // onlyHidden reports whether it is certain that the reader sees no claim on an entity under
@@ -214,7 +181,7 @@ func questionsMeeting(r query.Reader, a query.Ask, c *Condition) (_ []assertion.
 
 // distinctQuestions returns questions under their main names, sorted and each once.
 func distinctQuestions(r query.Reader, a query.Ask, found candidateQuestions) (questions []assertion.Question, err error) {
-	mainName, err := MainNames(r, a)
+	mainName, err := r.MainNames(a)
 	if err != nil {
 		return nil, err
 	}

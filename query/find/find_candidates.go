@@ -123,7 +123,7 @@ func (s *Selection) Candidates(r query.Reader, a query.Ask) (names []string, col
 		return nil, false, err
 	}
 
-	mainName, err := MainNames(r, a)
+	mainName, err := r.MainNames(a)
 	if err != nil {
 		return nil, false, err
 	}
@@ -153,7 +153,7 @@ func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test fu
 	}
 
 	// Every condition has too many to collect, so test them as the claims on one of them come by.
-	mainName, err := MainNames(r, a)
+	mainName, err := r.MainNames(a)
 	if err != nil {
 		return err
 	}
@@ -192,7 +192,7 @@ func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test fu
 // fewCandidates returns the main names of all entities that may meet the conditions, or nil if no
 // condition narrows them to a set that can be collected. The cheapest way comes first.
 func fewCandidates(r query.Reader, a query.Ask, conditions []*Condition, ways ...lookUp) (few map[string]bool, err error) {
-	mainName, err := MainNames(r, a)
+	mainName, err := r.MainNames(a)
 	if err != nil {
 		return nil, err
 	}
@@ -246,19 +246,4 @@ func aliasedOutside(r query.Reader, a query.Ask) (map[assertion.Question]bool, e
 		subjects[assertion.Question{Subject: name}] = true
 	}
 	return subjects, err
-}
-
-// MainNames returns a function that maps all names of an entity to the same one.
-func MainNames(r query.Reader, a query.Ask) (func(string) (string, error), error) {
-	aliased, err := r.View.HasAliases()
-	return func(name string) (string, error) {
-		if !aliased || !a.Aliases {
-			return name, nil
-		}
-		names, err := query.SubjectField.Joined(r, name)
-		if err != nil {
-			return "", err
-		}
-		return names[0], nil
-	}, err
 }

@@ -153,7 +153,7 @@ func (f *labelFinder) contents(name string) (hasClaims, hasDecisions bool, _ err
 	if found, err := f.HasClaims(a); found || err != nil {
 		return found, false, err
 	}
-	settled, err := SettledPredicates(f.Reader, a)
+	settled, err := f.SettledPredicates(a)
 	return false, len(settled) > 0, err
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/find"
 )
 
 // listing finds the entities that have a name with a prefix, in the order of their main names. It reads a few
@@ -102,7 +101,7 @@ func (l *listing) begin() (err error) {
 	if err != nil {
 		return err
 	}
-	mainName, err := find.MainNames(r, l.a)
+	mainName, err := r.MainNames(l.a)
 	if err != nil {
 		return err
 	}
@@ -234,7 +233,7 @@ func (l *listing) exists(r query.Reader, name string, isClaimed, wasSettled bool
 	if isClaimed || !wasSettled {
 		return isClaimed, nil
 	}
-	settled, err := find.SettledPredicates(r, l.a.About(name, ""))
+	settled, err := r.SettledPredicates(l.a.About(name, ""))
 	return len(settled) > 0, err
 }
 

@@ -239,7 +239,7 @@ func (t *Table) statedPredicates(r query.Reader, name string) (_ []string, compl
 	if err != nil {
 		return nil, false, err
 	}
-	settled, err := find.SettledPredicates(r, a)
+	settled, err := r.SettledPredicates(a)
 	if err != nil {
 		return nil, false, err
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/pass"
 )
 
@@ -84,7 +83,7 @@ func (t *Table) listOf(a query.Ask, exact bool) (pass.List, error) {
 		pairs := slices.ContainsFunc(t.namedPredicates(), assertion.IsReserved)
 		return pass.EntityList(t.r, a, pairs, &t.maker.starts), nil
 	}
-	mainName, err := find.MainNames(t.r, a)
+	mainName, err := t.r.MainNames(a)
 	if err != nil {
 		return nil, err
 	}

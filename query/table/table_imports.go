@@ -8,7 +8,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/pass"
 )
 
@@ -117,7 +116,7 @@ func (t *Table) entitiesOfSources() (_ []string, complete bool, _ error) {
 		}
 	}
 
-	mainName, err := find.MainNames(t.r, t.req.Ask)
+	mainName, err := t.r.MainNames(t.req.Ask)
 	if err != nil {
 		return nil, false, err
 	}
