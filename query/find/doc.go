@@ -3,7 +3,7 @@
 // a path of predicates (Follow), and words or vectors (Search).
 //
 // Find and the table share one Selection (selection.go), which reads conditions (find_clause.go), collects
-// their candidates (find_candidates.go) and tests the value that a cell shows.
+// their candidates (find_candidates.go) and tests the value that a cell shows. Both test many candidates in a pass.
 //
 // A scan or the search index only offers candidates, and the view decides. The invariants of package
 // query apply.

@@ -104,19 +104,19 @@ func matching(r query.Reader, f FindRequest, selection *Selection, out *v1.FindR
 	}
 	hurried, cancel := r.Within(f.Patience)
 	defer cancel()
-	m := matcher{Reader: hurried, request: f, selection: selection,
+	m := matcher{request: f, selection: selection,
 		ranking: NewRanking(ScalesOf(description), f.Descending, f.Window.Offset+f.Window.Limit)}
 	var cut []string
-	switch err := eachCandidate(hurried, f.Ask, selection.positive(), m.test); {
+	switch err := m.testAll(hurried); {
 	case errors.Is(err, context.DeadlineExceeded) && r.Ctx.Err() == nil:
 		if err := r.Throttle.OutOfTime(); err != nil && m.ranking.Total == 0 {
 			return nil, err
 		}
 		cut = append(cut, fmt.Sprintf("the time limit of %s ended the search", f.Patience.Round(time.Millisecond)))
-	case errors.Is(err, errTooManyCandidates):
-		cut = append(cut, err.Error())
 	case err != nil:
 		return nil, err
+	case m.tooMany:
+		cut = append(cut, errTooManyCandidates.Error())
 	}
 	if m.partlyRead.count > 0 {
 		cut = append(cut, fmt.Sprintf("only the newest %d claims on a question were weighed for %s", v1.MaxScannedClaims, m.partlyRead))
@@ -163,58 +163,4 @@ func firstExpired(r query.Reader, a query.Ask, c *Condition) (subject string, _ 
 		return subject == ""
 	})
 	return subject, err
-}
-
-// matcher tests the candidates of one request.
-type matcher struct {
-	query.Reader
-	request   FindRequest
-	selection *Selection
-	ranking   *Ranking
-	tested    int
-	// partlyRead are the subjects with a question that has more claims than were read, and unanswered those with one
-	// that could not be read at all.
-	partlyRead, unanswered nameSample
-}
-
-// test adds a subject to the ranking if its answers meet all conditions.
-func (m *matcher) test(subject string) error {
-	if subject <= m.request.After {
-		return nil
-	}
-
-	resolved, partly := map[string]Tested{}, false
-	resolve := func(predicate string) (q Tested, err error) {
-		q, ok := resolved[predicate]
-		if !ok && predicate != "" {
-			q, err = ToTest(m.Reader, m.request.About(subject, predicate), m.request.Lens)
-			resolved[predicate] = q
-		}
-		switch {
-		case partly, q.Expired:
-		case q.unanswered:
-			m.unanswered.add(subject)
-		case q.Truncated:
-			m.partlyRead.add(subject)
-		}
-		partly = partly || q.Truncated
-		return q, err
-	}
-
-	match, err := m.selection.Test(subject, resolve)
-	if err != nil {
-		return err
-	}
-
-	if match.Met {
-		q, err := resolve(m.request.Sort)
-		if err != nil {
-			return err
-		}
-		m.ranking.Add(subject, q.Held)
-	}
-
-	m.tested++
-	m.selection.Record(subject, match)
-	return nil
 }

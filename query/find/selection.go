@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/pass"
 )
 
 // Selection has the conditions of one request. Every list with conditions takes its candidates from it, and
@@ -41,6 +42,18 @@ func (s *Selection) Narrows() bool {
 
 func (s *Selection) positive() []*Condition {
 	return slices.DeleteFunc(slices.Clone(s.Conditions), func(c *Condition) bool { return c.negated })
+}
+
+// ReadAheadPlan is what a pass is likely to read in order to test an entity, and to sort it by a predicate, which may be "".
+func (s *Selection) ReadAheadPlan(a query.Ask, sortedBy string) pass.ReadAheadPlan {
+	plan := pass.ReadAheadPlan{Ask: a}
+	for _, c := range s.Conditions {
+		plan.Predicates = append(plan.Predicates, c.Predicate)
+	}
+	if sortedBy != "" {
+		plan.Predicates = append(plan.Predicates, sortedBy)
+	}
+	return plan
 }
 
 // Match is what the conditions make of one subject.

@@ -1,4 +1,5 @@
-// Package pass goes through many entities, for the resolved table and the report on sources. It is tested through those.
+// Package pass goes through many entities, for find, the resolved table and the report on sources. It is tested
+// through those.
 //
 // # What it owns
 //

@@ -129,14 +129,7 @@ func (t *Table) tested() pass.ReadAheadPlan {
 	if len(t.req.Verdicts) > 0 { // which few have
 		return pass.ReadAheadPlan{}
 	}
-	tested := pass.ReadAheadPlan{Ask: t.req.Ask}
-	for _, c := range t.selection.Conditions {
-		tested.Predicates = append(tested.Predicates, c.Predicate)
-	}
-	if t.req.Sort != "" {
-		tested.Predicates = append(tested.Predicates, t.req.Sort)
-	}
-	return tested
+	return t.selection.ReadAheadPlan(t.req.Ask, t.req.Sort)
 }
 
 // match gives a row to an entity that meets the conditions and has an answer.
