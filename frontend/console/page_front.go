@@ -15,6 +15,8 @@ const (
 	frontImports    = 5
 	frontPredicates = 12
 	frontMemories   = 8
+	// reportedInTime is more answers than a report on sources, which reads each of them, gets through within countWait.
+	reportedInTime = 50_000
 )
 
 type frontView struct {
@@ -58,12 +60,9 @@ func frontPage(v *visit) (*page, error) {
 	view.Rarer = rows[len(view.Commonest):]
 	// One count at a time leaves a processor to the pages.
 	if !counts.Counting {
-		report, err := v.api.SourceReportWithin(v.ctx, client.Query{Limit: 1, Consistency: v.consistency()}, countWait-time.Since(began))
-		if err != nil {
+		if err := view.countSources(v, countWait-time.Since(began)); err != nil {
 			return nil, err
 		}
-		view.Sources, view.SourcesCounted = report.Total, !report.Counting
-		view.Behind = cmp.Or(view.Behind, v.behind("The sources", report.Freshness))
 	}
 	for _, q := range counts.MostDisputed {
 		a, err := v.answer(question(q))
@@ -86,6 +85,23 @@ func frontPage(v *visit) (*page, error) {
 	}
 	view.Memories, err = v.latestMemories()
 	return &page{Template: "front", Title: "Overview", Poll: view.Behind.poll(livePoll), Data: view}, err
+}
+
+// countSources takes their number from the report on sources. It does not wait for one that cannot end in time, since
+// the page looks again by itself.
+func (f *frontView) countSources(v *visit, wait time.Duration) error {
+	if f.Counts.Total > reportedInTime {
+		wait = 0
+	}
+
+	report, err := v.api.SourceReportWithin(v.ctx, client.Query{Limit: 1, Consistency: v.consistency()}, wait)
+	if err != nil {
+		return err
+	}
+
+	f.Sources, f.SourcesCounted = report.Total, !report.Counting
+	f.Behind = cmp.Or(f.Behind, v.behind("The sources", report.Freshness))
+	return nil
 }
 
 // findOtherWork looks for what waits at the review desk besides the disputes.
