@@ -15,9 +15,9 @@ source=$(mktemp -d)
 node=
 trap '[ -z "$node" ] || { kill "$node"; wait "$node"; }; rm -rf "$source"' EXIT
 git archive "$2" | tar -x -C "$source"
-rm -rf api/httpapi/httpapi/testdata/released/*/
+rm -rf api/httpapi/testdata/released/*/
 mkdir "$record"
-: >api/httpapi/httpapi/testdata/released/breaks.txt
+: >api/httpapi/testdata/released/breaks.txt
 
 cd "$source"
 go build -buildvcs=false -ldflags=-s -o bin/ ./cmd/...
