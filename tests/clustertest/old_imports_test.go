@@ -163,7 +163,7 @@ func (a addedBy03) mustGoOn(where string, u ctlUser) {
 const webhookState = "webhook.json"
 
 // relayUntil runs a webhook until it has posted a word. It calls meanwhile once the webhook has a state.
-func relayUntil(u ctlUser, word string, meanwhile func()) {
+func relayUntil(u ctlUser, word string, meanwhile func(), flags ...string) {
 	c := u.c
 	c.t.Helper()
 	var posted atomic.Bool
@@ -175,7 +175,8 @@ func relayUntil(u ctlUser, word string, meanwhile func()) {
 	}))
 	defer receiver.Close()
 
-	relay := u.command("watch", "--subject", "bell", "--predicate", "tone", "--webhook", receiver.URL, "--state", webhookState)
+	args := []string{"watch", "--subject", "bell", "--predicate", "tone", "--webhook", receiver.URL, "--state", webhookState}
+	relay := u.command(append(args, flags...)...)
 	relay.Stderr = c.t.Output()
 	c.do(relay.Start())
 	defer func() {
@@ -191,7 +192,7 @@ func relayUntil(u ctlUser, word string, meanwhile func()) {
 // recordWebhook leaves the state of a webhook, and a change that it has not posted.
 func recordWebhook(u ctlUser) {
 	u.c.t.Helper()
-	relayUntil(u, "ding", func() { u.assert(signedBy(1, plainClaim("bell", "tone", "ding", 1, oldTime))) })
+	relayUntil(u, "ding", func() { u.assert(signedBy(1, plainClaim("bell", "tone", "ding", 1, oldTime))) }, "--since", "now")
 
 	stopped := time.Now().Unix()
 	u.c.WaitFor("the next second", func() bool { return time.Now().Unix() > stopped })

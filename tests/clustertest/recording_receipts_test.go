@@ -88,6 +88,7 @@ func randomClaims(u ctlUser, random *rand.Rand, subject, predicate string, value
 		claim := plainClaim(subject, predicate, values[random.IntN(len(values))], source, at)
 		claim.SourceClass, claim.Confidence = classes[source], 0.5+0.25*float64(random.IntN(3))
 
+		signer := random.IntN(4)
 		switch variant := random.IntN(10); {
 		case variant == 0 && i > 0:
 			claim.DerivedFrom = []assertion.Hash{claims[0].ContentHash()}
@@ -99,8 +100,9 @@ func randomClaims(u ctlUser, random *rand.Rand, subject, predicate string, value
 			u.c.do(claim.JoinList("list"))
 		case variant <= 5 && u.release.Since(versions.V07):
 			claim.SourceMetadata = []byte(`{"stemedb:complete":true}`)
+			signer = source // a node refuses to let a second key set a source's value
 		}
-		claims = append(claims, signedBy(random.IntN(4), claim))
+		claims = append(claims, signedBy(signer, claim))
 	}
 	return claims
 }
