@@ -77,8 +77,11 @@ func TestABadBlockAmongCoveredEntriesCostsNoLaterOne(t *testing.T) {
 	for way, meet := range ways {
 		for _, damage := range logtest.Damages {
 			t.Run(way+", "+damage.Name, func(t *testing.T) {
-				for _, size := range []int{100, 5000} {
-					for _, index := range []uint64{1, 2, removedAtOnce, removedAtOnce + 1, removedAtOnce + 2, 100} {
+				const step = 64 // entries of the largest size that are removed at once
+				for size, indexes := range map[int][]uint64{
+					100: {1, 2, 64, 100}, 5000: {1, 2, 64, 100}, bytesRemovedAtOnce / step: {step, step + 1, step + 2},
+				} {
+					for _, index := range indexes {
 						logs, model := markedLog(t, size)
 						damageBlockOf(t, logs.dir, index, damage.Do)
 						logs = meet(t, logs)

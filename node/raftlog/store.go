@@ -284,9 +284,10 @@ func (s *Store) Bounds() (first, last uint64, err error) {
 }
 
 const (
-	// removedAtOnce is how many old entries are removed from a Bolt log in one transaction, for which appends
-	// wait. On a cold file each entry costs a read from the disk, because bbolt turns read-ahead off.
-	removedAtOnce = 64
+	// One transaction removes at most so many old entries from a Bolt log, and stops after so many bytes. Appends wait
+	// for it, and for its two syncs. So a step must be short, but there must be few of them.
+	removedAtOnce      = 1024
+	bytesRemovedAtOnce = 4 << 20
 	// movedByRemoval is how many large entries a removal may move: the rest of its last page, and the next page.
 	movedByRemoval = 4
 )
@@ -308,17 +309,34 @@ func (s *Store) DeleteRange(minimum, maximum uint64) error {
 		return s.deleteRange(minimum, maximum)
 	}
 
-	for ; minimum <= maximum; minimum += removedAtOnce {
-		end := min(minimum+removedAtOnce-1, maximum)
-		for at := end + 1; at <= end+movedByRemoval; at++ {
-			_ = s.GetLog(at, new(raft.Log)) // brings it into the page cache while appends go on
-		}
-
+	for minimum <= maximum {
+		end := s.readStep(minimum, maximum)
 		if err := s.deleteRange(minimum, end); err != nil {
 			return err
 		}
+		minimum = end + 1
 	}
 	return nil
+}
+
+// readStep returns the last entry of the next step of a removal, and brings all that the step touches into the page
+// cache while appends go on. On a cold file each entry costs a read from the disk, because bbolt turns read-ahead off.
+// A damaged entry is left for the removal to find.
+func (s *Store) readStep(first, maximum uint64) (end uint64) {
+	maximum = min(maximum, first+removedAtOnce-1)
+
+	end = first - 1
+	for size := 0; end < maximum && size < bytesRemovedAtOnce; {
+		end++
+		var entry raft.Log
+		_ = s.GetLog(end, &entry)
+		size += len(entry.Data)
+	}
+
+	for at := end + 1; at <= end+movedByRemoval; at++ {
+		_ = s.GetLog(at, new(raft.Log))
+	}
+	return end
 }
 
 func (s *Store) deleteRange(minimum, maximum uint64) error {

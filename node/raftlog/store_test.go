@@ -98,6 +98,24 @@ func TestOldEntriesGoInStepsAndNewOnesAtOnce(t *testing.T) {
 	}
 }
 
+func TestAStepOfRemovalEndsAfterItsBytes(t *testing.T) {
+	logs, err := Open(t.TempDir(), Options{Kind: Bolt, NoSync: true})
+	succeed(t, err)
+
+	entries := logtest.Entries(1, 9, 1)
+	for _, entry := range entries {
+		entry.Data = make([]byte, bytesRemovedAtOnce/3+1)
+	}
+	succeed(t, logs.StoreLogs(entries))
+
+	for first, want := range map[uint64]uint64{1: 3, 4: 6, 7: 8} {
+		if end := logs.readStep(first, 8); end != want {
+			t.Errorf("the step from %d ends at %d, want %d", first, end, want)
+		}
+	}
+	succeed(t, logs.Close())
+}
+
 // transactions is how many have been committed to the boltdb log in dir, plus a
 // constant.
 func transactions(t *testing.T, dir, kind string) (n int) {
