@@ -325,12 +325,12 @@ func (s *Store) DeleteRange(minimum, maximum uint64) error {
 func (s *Store) readStep(first, maximum uint64) (end uint64) {
 	maximum = min(maximum, first+removedAtOnce-1)
 
-	end = first - 1
-	for size := 0; end < maximum && size < bytesRemovedAtOnce; {
-		end++
+	size := 0
+	for at := first; at <= maximum && size < bytesRemovedAtOnce; at++ {
 		var entry raft.Log
-		_ = s.GetLog(end, &entry)
+		_ = s.GetLog(at, &entry)
 		size += len(entry.Data)
+		end = at
 	}
 
 	for at := end + 1; at <= end+movedByRemoval; at++ {

@@ -64,6 +64,7 @@ func TestOldEntriesGoInStepsAndNewOnesAtOnce(t *testing.T) {
 		transactions     int
 	}{
 		{"old ones", 1, begin - 1, begin, last, 3},
+		{"old ones from index 0", 0, begin - 1, begin, last, 3},
 		{"new ones", last - removedAtOnce - 1, last, 1, last - removedAtOnce - 2, 1},
 		{"all of them", 1, last, 1, 0, 1},
 	} {
