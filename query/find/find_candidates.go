@@ -138,7 +138,7 @@ func (s *Selection) Candidates(r query.Reader, a query.Ask) (names []string, col
 }
 
 // eachCandidate calls test once for each entity that may meet the conditions, with its main name.
-func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test func(subject string) error) error {
+func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test func(subject string) error) (err error) {
 	few, err := fewCandidates(r, a, conditions, lookUpClaimed, scanAllClaimed)
 	if err != nil {
 		return err
@@ -184,8 +184,14 @@ func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test fu
 			return failed
 		}
 	}
+
+	// A fork does not copy each claim into the cache, where it would only displace those that are read often.
+	// It keeps the reader's meter, since the steps of the walk must also drop what visit has read.
+	fork := r.On(r.Whole.Fork().(query.View)) //nolint:forcetypeassert // as PassView promises
+	defer func() { err = cmp.Or(err, fork.View.Close()) }()
+
 	withValue := max(0, slices.IndexFunc(conditions, func(c *Condition) bool { return c.operator != "" }))
-	_, err = walkClaimed(r, a.Filter, conditions[withValue], math.MaxInt, visit)
+	_, err = walkClaimed(fork, a.Filter, conditions[withValue], math.MaxInt, visit)
 	return cmp.Or(failed, err)
 }
 
