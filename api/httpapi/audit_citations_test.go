@@ -39,7 +39,7 @@ func notCited() []string {
 		Import.ID ImportStep.Hash ImportStep.Import ImportStep.Source ImportsResponse.Edition
 		Checkpoint.Root InclusionProof.Path ConsistencyProof.Path ReceiptStatement.Digest EvidenceHash`
 	// These only refer to a claim, and tell nothing of what it says.
-	const references = `ParentHash DerivedFrom Vote.AssertionHash Supersession.Superseded Supersession.By Decision.Claim ForgetRecord.Superseded
+	const references = `ParentHash DerivedFrom Vote.AssertionHash Supersession.Superseded Supersession.By QuarantineReview.Claim ForgetRecord.Superseded
 		ImportStep.Hashes Basis Settlement.Evidence Event.Erasure Event.Tombstone Voids TraceResponse.Edges`
 	// These repeat what another field of their response has.
 	const repeated = `Receipt.Evidence TraceResponse.Root TraceNode.Assertion`

@@ -3,6 +3,7 @@ package httpapi_test
 import (
 	"context"
 	"fmt"
+	"io"
 	"math"
 	"strings"
 	"sync/atomic"
@@ -37,6 +38,10 @@ func (f *fixture) shortenScans() *atomic.Int32 {
 type shortSightedView struct {
 	httpapi.View
 	fullScans *atomic.Int32
+}
+
+func (v shortSightedView) Fork() io.Closer {
+	return shortSightedView{v.View.Fork().(httpapi.View), v.fullScans}
 }
 
 func (v shortSightedView) Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (bool, error) {
