@@ -16,11 +16,12 @@ await run(program("stemedb"), ["certs", "ca", "--out=ca"], { cwd });
 await run(program("stemedb"), ["certs", "node", "--ca=ca", "--name=n1", "--host=127.0.0.1", "--out=tls"], { cwd });
 const pair = { cert: readFileSync(join(cwd, "tls/n1.pem")), key: readFileSync(join(cwd, "tls/n1-key.pem")) };
 
-/** A server that sends one event to a watch, never answers a query, and echoes all else. */
+/** A server that sends one event to a watch, has a table of one row, never answers a query, and echoes all else. */
 async function secure(t: TestContext) {
   const server = createServer(pair, async (request, response) => {
     const echo = { body: await text(request), key: request.headers["x-api-key"] };
     if (request.url?.startsWith("/v1/watch")) response.write("id: 2.0\nevent: change\ndata: {}\n\n");
+    else if (request.url?.startsWith("/v1/table")) response.end('{"row":{"subject":"kettle"}}\n{"end":{}}\n');
     else if (!request.url?.startsWith("/v1/query")) response.end(JSON.stringify(echo));
   }).listen(0, "127.0.0.1");
   t.after(() => server.close().closeAllConnections());
@@ -63,6 +64,16 @@ test("the CA in STEMECTL_CA is trusted", async (t) => {
   assert.equal((await watch.next()).value.position, "2.0");
   await watch.return(undefined);
   await assert.rejects(db.query({}, { timeoutMs: 50 }), { code: "deadline_exceeded" });
+});
+
+test("a table, which is left at its last line, does not end the process", async (t) => {
+  process.env.STEMECTL_CA = join(cwd, "tls/ca.pem");
+  const db = new Client((await secure(t)).url, { attempts: 1 });
+  for (let i = 0; i < 10; i++) {
+    const subjects = [];
+    for await (const row of db.rows()) subjects.push(row.subject);
+    assert.deepEqual(subjects, ["kettle"]);
+  }
 });
 
 test("a running client loses no call to a rotation of the CA", async (t) => {

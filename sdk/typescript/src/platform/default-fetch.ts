@@ -46,9 +46,19 @@ function send(url: URL, agent: Agent, init: RequestInit = {}): Promise<IncomingM
   const headers = Object.fromEntries(new Headers(init.headers));
   if (typeof init.body === "string") headers["content-length"] = String(Buffer.byteLength(init.body));
   return new Promise((resolve, reject) => {
-    request(url, { agent, method: init.method, headers, signal: init.signal ?? undefined }, resolve)
-      .on("error", reject)
-      .end(init.body);
+    init.signal?.throwIfAborted();
+    let answer: IncomingMessage | undefined;
+    const sent = request(url, { agent, method: init.method, headers }, (message) => {
+      answer = message;
+      resolve(message);
+    });
+
+    // Node's option `signal` would destroy the socket with an error. Once the whole answer has arrived, nobody listens
+    // for that error, and it ends the process.
+    const abort = () => (answer ?? sent).destroy();
+    init.signal?.addEventListener("abort", abort);
+    sent.on("close", () => init.signal?.removeEventListener("abort", abort));
+    sent.on("error", reject).end(init.body);
   });
 }
 
