@@ -118,7 +118,9 @@ func (d *devCluster) run(ctx context.Context) error {
 		Cluster: cluster, Pause: devRestartPause, MaxPause: devMaxRestartPause,
 		Ready: func() {
 			starting = false
-			lines.print("dev", "To see a node fail, kill one of the processes "+processIDs(cluster)+".")
+			if d.nodes > 1 {
+				lines.print("dev", "To see a node fail, kill one of the processes "+processIDs(cluster)+".")
+			}
 			lines.print("ready", strings.Join(cluster.URLs(), " "))
 			if d.terminal {
 				fmt.Print(banner(d.localURLs(), folder, view.auth, "STEMEDB_LOG_LEVEL=info"))

@@ -170,7 +170,7 @@ func TestDevGreetsAPerson(t *testing.T) {
 	if want := fmt.Sprintf("Console  http://localhost:%d/console", block.Port); !strings.Contains(shown.String(), want) {
 		t.Errorf("the screen lacks %q:\n%s", want, &shown)
 	}
-	for _, noise := range []string{"level=INFO", "/readyz", "runs as process"} {
+	for _, noise := range []string{"level=INFO", "/readyz", "runs as process", "To see a node fail"} {
 		if strings.Contains(shown.String(), noise) {
 			t.Errorf("the screen has %q:\n%s", noise, &shown)
 		}
