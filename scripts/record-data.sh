@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # record-data.sh VERSION
 # Records what a released version stores, such as 0.9, for the tests of all later versions.
-# It builds the version from its commit in tests/testkit/versions. See tests/clustertest/testdata/recorded/README.md.
+# It builds the version from its commit in tests/testkit/versions, or from the checkout while it has none.
+# See tests/clustertest/testdata/recorded/README.md.
 set -euo pipefail
 
 [ $# -eq 1 ] || { echo "usage: $0 VERSION" >&2; exit 2; }

@@ -17,7 +17,8 @@ type Release struct {
 	Name string
 	// CommandFormat is the newest cluster version that it understands.
 	CommandFormat int
-	commit        string
+	// commit is empty while the checkout is this release, because no commit can hold its own hash.
+	commit string
 }
 
 var (
@@ -39,11 +40,13 @@ var (
 	V08 = Release{"0.8", 9, "5dc3dbfd7700237025c806e89ed53212b8460670"}
 	// V09 is version 0.9.
 	V09 = Release{"0.9", 10, "73a40649bcdbc0366c0f3ee201e51da8cce62793"}
+	// V010 is version 0.10.
+	V010 = Release{"0.10", 11, ""}
 
 	// Released lists every released version, oldest first. The current version opens the data of each.
-	Released = []Release{V01, V02, V03, V04, V05, V06, V07, V08, V09}
-	// Previous is the newest released version. Rolling upgrades and going back are supported
-	// between it and the current version.
+	Released = []Release{V01, V02, V03, V04, V05, V06, V07, V08, V09, V010}
+	// Previous is the newest release that is older than the checkout. Rolling upgrades and going back
+	// are supported between it and the current version.
 	Previous = V09
 )
 
@@ -55,6 +58,10 @@ func (r Release) Since(first Release) bool {
 // Build returns the path of one of the release's programs, such as stemectl. If the checkout
 // lacks the release's commit, the error is localcluster.ErrNoHistory.
 func (r Release) Build(ctx context.Context, program string) (string, error) {
+	if r.commit == "" {
+		return localcluster.Build(ctx, "cmd/"+program)
+	}
+
 	path, err := localcluster.BuildCommit(ctx, r.commit, "cmd/"+program)
 	if err != nil {
 		return "", fmt.Errorf("version %s: %w", r.Name, err)

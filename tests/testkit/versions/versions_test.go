@@ -30,9 +30,33 @@ func find(t *testing.T, file, expression string) (found []string) {
 	return found
 }
 
+// olderReleases returns all releases but the one that the checkout is, if it is one.
+func olderReleases() []Release {
+	return slices.DeleteFunc(slices.Clone(Released), func(r Release) bool { return r.Name+".0" == version.Number() })
+}
+
+func TestOlderReleasesHaveTheirCommits(t *testing.T) {
+	older := olderReleases()
+	for _, r := range older {
+		if r.commit == "" {
+			t.Errorf("the checkout is version %s, so give %s its commit in versions.go", version.Number(), r.Name)
+		}
+	}
+
+	if newest := older[len(older)-1]; Previous != newest {
+		t.Errorf("Previous is %s, but the newest release before %s is %s", Previous.Name, version.Number(), newest.Name)
+	}
+}
+
+func TestAReleaseWithoutACommitHasTheFormatOfTheCheckout(t *testing.T) {
+	if r := Released[len(Released)-1]; r.commit == "" && r.CommandFormat != int(fsm.FormatVersion) {
+		t.Errorf("version %s is listed with format %d, and the checkout writes %d", r.Name, r.CommandFormat, fsm.FormatVersion)
+	}
+}
+
 func TestTheManualListsTheVersions(t *testing.T) {
 	var want, got []string
-	for _, r := range Released {
+	for _, r := range olderReleases() {
 		want = append(want, fmt.Sprintf("%s | %.7s | %d", r.Name, r.commit, r.CommandFormat))
 	}
 	current := strings.Replace(version.Number(), ".0-", "-", 1)
@@ -46,14 +70,11 @@ func TestTheManualListsTheVersions(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("the table of versions has the versions, commits and command formats\n%q, want\n%q", got, want)
 	}
-	if newest := Released[len(Released)-1]; Previous != newest {
-		t.Errorf("Previous is %s, but the newest released version is %s", Previous.Name, newest.Name)
-	}
 }
 
 // A floor above the previous version's format would rule out a rolling upgrade from it.
 func TestTheFloorIsTheFormatOfAReleasedVersion(t *testing.T) {
-	if !slices.ContainsFunc(Released, func(r Release) bool { return r.CommandFormat == int(floor.Format) }) {
+	if !slices.ContainsFunc(olderReleases(), func(r Release) bool { return r.CommandFormat == int(floor.Format) }) {
 		t.Errorf("the floor is format %d, which no version up to %s writes", floor.Format, Previous.Name)
 	}
 
