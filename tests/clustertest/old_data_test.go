@@ -44,6 +44,7 @@ func kindsOf(release versions.Release, names ...string) (kinds []oldKind) {
 			{versions.V05, addedBy05{name}},
 			{versions.V06, addedBy06{name}},
 			{versions.V07, addedBy07{name}},
+			{versions.V010, addedBy010{addedBy07{name}}},
 		} {
 			if release.Since(row.since) {
 				kinds = append(kinds, row.kind)
@@ -304,13 +305,15 @@ func userOfRecording(c *Cluster, release versions.Release) ctlUser {
 }
 
 // restoreNewest starts a node from the newest backup in a folder. A log backup brings along the full one that it builds on.
-func restoreNewest(t *testing.T, dir string) *Cluster {
+func restoreNewest(t *testing.T, dir string, settings ...string) *Cluster {
 	t.Helper()
 	taken, err := filepath.Glob(filepath.Join(dir, "*"))
 	if err != nil || len(taken) == 0 {
 		t.Fatalf("no backups in %s: %v", dir, err)
 	}
-	return Start(t, Options{Nodes: 1, Name: "restored", Settings: withoutQuotas("restore-from", taken[len(taken)-1])})
+
+	settings = append(settings, "restore-from", taken[len(taken)-1])
+	return Start(t, Options{Nodes: 1, Name: "restored", Settings: withoutQuotas(settings...)})
 }
 
 // Version 0.1 had neither erasures nor proofs of the history. Both cover what it wrote.

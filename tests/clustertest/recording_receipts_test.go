@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
@@ -83,6 +84,7 @@ func recordReceipts(t *testing.T, release versions.Release) []byte {
 // randomClaims are a few claims of all classes and ages, with the qualifiers and marks that the user's release knows.
 func randomClaims(u ctlUser, random *rand.Rand, subject, predicate string, values []any) (claims []*assertion.Assertion) {
 	classes := []assertion.SourceClass{assertion.Regulatory, assertion.Clinical, assertion.Expert, assertion.Community, assertion.Anecdotal}
+	day := func(at uint64) string { return time.Unix(int64(at), 0).UTC().Format(time.DateOnly) }
 	for i := range 3 + random.IntN(4) {
 		source, at := random.IntN(len(classes)), uint64(1_700_000_000+5_000_000*random.IntN(5)+i)
 		claim := plainClaim(subject, predicate, values[random.IntN(len(values))], source, at)
@@ -95,12 +97,22 @@ func randomClaims(u ctlUser, random *rand.Rand, subject, predicate string, value
 		case variant == 1 && u.release.Since(versions.V02):
 			claim.SourceMetadata = []byte(`{"denies":true}`)
 		case variant == 2 && u.release.Since(versions.V02):
-			claim.SourceMetadata = fmt.Appendf(nil, `{"valid_from":%d,"valid_until":%d}`, at, at+8_000_000)
+			claim.SourceMetadata = fmt.Appendf(nil, `{"valid_from":%q,"valid_until":%q}`, day(at), day(at+8_000_000))
 		case variant == 3 && u.release.Since(versions.V03):
 			u.c.do(claim.JoinList("list"))
 		case variant <= 5 && u.release.Since(versions.V07):
 			claim.SourceMetadata = []byte(`{"stemedb:complete":true}`)
 			signer = source // a node refuses to let a second key set a source's value
+		case variant == 6 && u.release.Since(versions.V010): // it ends an earlier fact
+			fact := *claim
+			fact.Timestamp -= 1000
+			claims = append(claims, signedBy(signer, &fact))
+			claim.SourceMetadata = fmt.Appendf(nil, `{"valid_until":%q}`, day(at))
+		case variant == 7 && u.release.Since(versions.V010): // it replaces an answer that an administrator has amended
+			amendment := plainClaim(subject, predicate, values[0], source, at-1000)
+			amendment.SourceMetadata = fmt.Appendf(nil, `{%q:%q}`, assertion.MetaAmends, assertion.AgentOf(numberedKey(signer)))
+			u.c.do(amendment.JoinList("amended"))
+			claims = append(claims, signedBy(9, amendment))
 		}
 		claims = append(claims, signedBy(signer, claim))
 	}

@@ -34,6 +34,7 @@ var (
 	withWideHolds  = recording{name: "wide-holds", since: versions.V08, until: versions.V08, nodes: 1, portOffset: 60}
 	withOwnerless  = recording{name: "ownerless", since: versions.V01, until: versions.V01, nodes: 1, portOffset: 60}
 	restoredBeside = recording{name: "restored", since: versions.V05, until: versions.V05, nodes: 1, portOffset: 60}
+	restoredMirror = recording{name: "mirror", since: versions.V010, nodes: 1, portOffset: 70}
 	privateFolder  = recording{name: "private", since: versions.V03}
 )
 
@@ -155,6 +156,7 @@ func recordArchive(t *testing.T, release versions.Release) []byte {
 		{withWideHolds, recordWideHolds},
 		{withOwnerless, recordOwnerless},
 		{restoredBeside, recordRestore},
+		{restoredMirror, recordMirror},
 	} {
 		if !part.isOf(release) {
 			continue
