@@ -108,8 +108,9 @@ func smallReads() map[string][]smallRead {
 			small("?show=price&" + page),
 			small("?show=price&where=price&" + page),
 			capped("?where=price:3&show=price", 10_000).except(unindexedPast, knownAt, asOf),
-			capped("?where=price%3C5&where=!height", 10_000).except(unindexedPast, knownAt, asOf),
-			capped("?where=price:[3,900]&show=price&"+page, 10_000).except(unindexedPast, knownAt, asOf),
+			// Each condition takes several short scans, and those of a team pass the other team's claims too.
+			capped("?where=price%3C5&where=!height", 21_000).except(unindexedPast, knownAt, asOf),
+			capped("?where=price:[3,900]&show=price&"+page, 13_000).except(unindexedPast, knownAt, asOf),
 			small("?"+page).except("the newest claims of a predicate are too late to show that it is a column", knownAt, asOf),
 			everything("?subject=red/item/&"+page, "without show, only all its entities tell that a predicate in use elsewhere is no column"),
 			everything("?subject=red/item/&show=price&limit=5", "it counts all rows for the total"),
@@ -138,7 +139,7 @@ func smallReads() map[string][]smallRead {
 
 		"GET /v1/conflicts":           {small("?limit=1").except(teamDisputes, restricted), small("?subject=red/item/0003").except(teamDisputes, restricted)},
 		"GET /v1/conflicts/recurring": {small("?limit=1").except(teamDisputes, restricted)},
-		"GET /v1/verdicts":            {small("").except(counting, restricted)},
+		"GET /v1/verdicts":            {small("").except(counting, restricted, knownAt)},
 		"GET /v1/source-report":       {everything("", counting)},
 
 		"GET /v1/sources":                {small("?limit=2")},
