@@ -144,8 +144,11 @@ func decodeStrictly(body []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
 	err := d.Decode(into)
+	if err == nil {
+		return refuseNullItems(body, into)
+	}
 	var refused *assertion.Error
-	if err == nil || errors.As(err, &refused) {
+	if errors.As(err, &refused) {
 		return err
 	}
 	f := &fault.Error{Code: assertion.CodeInvalidField, Detail: err.Error(), Fix: "send the fields that /docs lists, with their types"}

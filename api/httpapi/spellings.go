@@ -29,28 +29,10 @@ func spellingsRoute() route {
 
 func parseSpellings(c *call) (req v1.SpellingsRequest) {
 	q := &c.query
-	var body struct { // with pointers, because null would be decoded as an empty name
-		v1.SpellingsRequest
-		Subjects   []*string `json:"subjects"`
-		Predicates []*string `json:"predicates"`
-		Sources    []*string `json:"sources"`
-	}
-	if err := strictBody(c, &body); err != nil {
+	if err := strictBody(c, &req); err != nil {
 		q.err = err
 		return req
 	}
-	names := func(field string, given []*string) (out []string) {
-		for _, name := range given {
-			if name == nil {
-				q.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: field, Detail: "contains null", Fix: "send only strings"})
-				return nil
-			}
-			out = append(out, *name)
-		}
-		return out
-	}
-	req = body.SpellingsRequest
-	req.Subjects, req.Predicates, req.Sources = names("subjects", body.Subjects), names("predicates", body.Predicates), names("sources", body.Sources)
 	if max(len(req.Subjects), len(req.Predicates), len(req.Sources)) > v1.MaxSpellings {
 		q.refuse(&fault.Error{Code: assertion.CodeInvalidField, Detail: fmt.Sprintf("more than %d subjects, predicates or sources", v1.MaxSpellings),
 			Fix: "send them in several requests"})
