@@ -158,6 +158,7 @@ func explainUnprovable(v View, err error) error {
 }
 
 func (s *Server) logRecords(c *call) error {
+	c.query.flag("expired", false) // only checked
 	var head *v1.CheckpointResponse
 	return s.streamState(c, c.query.signedRead(), assertion.AuditEvent{Action: "log_records"},
 		func(v View) (err error) {
