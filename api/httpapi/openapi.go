@@ -24,6 +24,8 @@ const (
 	hashSchema      = `{"type":"string","pattern":"^[0-9a-f]{64}$"}`
 	shortHashSchema = `{"type":"string","pattern":"^[0-9a-f]{6,64}$"}`
 	nameSchema      = `{"type":"string","minLength":1}`
+
+	shortHashOrPrefixSchema = `{"type":"string","pattern":"^([0-9a-f]{6,64}|.+\\*)$"}`
 )
 
 const (

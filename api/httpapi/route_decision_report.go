@@ -30,7 +30,7 @@ func decisionReportRoute() route {
 				description: "How many of the newest decisions and reopenings are read."},
 			{in: inQuery, name: "preview", schema: `{"type":"boolean","default":true}`, description: "With false, the offers have no preview, which is faster."},
 			{in: inQuery, name: "prefer", schema: hashSchema, description: "With `prefer_for`: the report has no scores, but the offers to prefer this source, with their previews."},
-			{in: inQuery, name: "prefer_for", schema: fmt.Sprintf(`{"type":"array","items":{"type":"string"},"maxItems":%d}`, review.MaxAsked), repeated: true,
+			{in: inQuery, name: "prefer_for", schema: termsSchema(0, review.MaxAsked), repeated: true,
 				description: "A predicate for which to offer that. May be repeated."},
 		},
 		answers: []answerDoc{{http.StatusOK, "The report.", v1.MediaJSON, "DecisionReport"}},

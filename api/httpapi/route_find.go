@@ -17,7 +17,7 @@ import (
 )
 
 func findRoute() route {
-	list := fmt.Sprintf(`{"type":"array","items":{"type":"string","minLength":1},"maxItems":%d}`, v1.MaxFindConditions)
+	list := termsSchema(0, v1.MaxFindConditions)
 	return readRoute(parseFind, find.Find, route{
 		path: "/v1/find", access: auth.Read, scope: optionalPrefix, endpoint: "find",
 		id: "find", tag: tagAnswers, summary: "The subjects whose answers meet conditions",
@@ -80,6 +80,11 @@ func afterNameParam() paramDoc {
 
 // maxConditionBytes bounds one value of where, show or sort.
 const maxConditionBytes = 2048
+
+// termsSchema is the schema of a parameter that queryString.terms reads.
+func termsSchema(least, most int) string {
+	return fmt.Sprintf(`{"type":"array","items":{"type":"string","minLength":1},"minItems":%d,"maxItems":%d}`, least, most)
+}
 
 // terms reads the values of a parameter of /v1/find.
 func (q *queryString) terms(name string, most int) (terms []string) {

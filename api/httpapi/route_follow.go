@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,7 +12,7 @@ import (
 )
 
 func followRoute() route {
-	path := fmt.Sprintf(`{"type":"array","items":{"type":"string","minLength":1},"minItems":1,"maxItems":%d}`, v1.MaxHops)
+	path := termsSchema(1, v1.MaxHops)
 	return readRoute(parseFollow, find.Follow, route{
 		path: "/v1/follow", access: auth.Read, scope: followScope, endpoint: "follow",
 		id: "follow", tag: tagAnswers, summary: "Where a path of predicates leads from a subject",

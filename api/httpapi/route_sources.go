@@ -40,7 +40,7 @@ func reinstateSourceRoute() route {
 func sourceStatusRoute(retracted bool, r route) route {
 	r.access, r.tag = auth.Admin, tagKnowledge
 	source := hashParamDoc(v1.HashOfSource)
-	source.orPrefix, source.schema = true, `{"type":"string","minLength":2}`
+	source.orPrefix, source.schema = true, shortHashOrPrefixSchema
 	source.description += " Or a prefix of names that ends in `*`, percent-encoded, for all sources that have such a name so far."
 	r.params = []paramDoc{source}
 	r.body = entryBody("Reason", `{"reason": "fabricated data"}`)

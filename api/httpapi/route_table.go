@@ -31,7 +31,6 @@ const tablePulse = time.Second
 const sortByLabel = "stemedb:label"
 
 func tableRoute() route {
-	list := `{"type":"array","items":{"type":"string","minLength":1},"maxItems":%d}`
 	return route{
 		method: http.MethodGet, path: "/v1/table", access: auth.Read, scope: optionalPrefix, endpoint: "table", handler: (*Server).table,
 		id: "table", tag: tagAnswers, summary: "All answers as a table, with a row for each entity",
@@ -41,7 +40,7 @@ func tableRoute() route {
 		params: slices.Concat([]paramDoc{
 			subjectPrefixParam(),
 			{in: inQuery, name: "exact", schema: `{"type":"boolean","default":false}`, example: "false", description: "Takes `subject` as one name instead of a prefix, unless it ends in `*`."},
-			{in: inQuery, name: "entity", schema: fmt.Sprintf(list, v1.MaxTableEntities), repeated: true,
+			{in: inQuery, name: "entity", schema: termsSchema(0, v1.MaxTableEntities), repeated: true,
 				description: "A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`."},
 			{in: inQuery, name: "contains", schema: nameSchema, example: "glutide",
 				description: "Only rows that have a name, an alias or a label with every word of this text in it. Case and accents do not matter."},
@@ -49,10 +48,10 @@ func tableRoute() route {
 				description: "The id of an import. Only rows on which one of its sources has a current claim; the cells still weigh all sources. May be repeated."},
 			verdictParam("Only rows with a cell that has one of these verdicts, separated by commas. `open` stands for the cells that wait for a person."),
 			{in: inQuery, name: "verdict_on", schema: nameSchema, description: "The predicate that `verdict` tests. Default: any column."},
-			{in: inQuery, name: "show", schema: fmt.Sprintf(list, v1.MaxLimit), repeated: true,
+			{in: inQuery, name: "show", schema: termsSchema(0, v1.MaxLimit), repeated: true,
 				description: "A predicate to make a column of. May be repeated. Default: all that have an answer. Rows without an answer in these " +
 					"columns stay if any parameter selects rows, even `subject=*`. Otherwise a note counts them."},
-			{in: inQuery, name: "where", schema: fmt.Sprintf(list, v1.MaxFindConditions), repeated: true, example: "nausea_rate<30",
+			{in: inQuery, name: "where", schema: termsSchema(0, v1.MaxFindConditions), repeated: true, example: "nausea_rate<30",
 				description: "A condition, as for /v1/find. Repeat it for conditions that must all hold."},
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
 				description: "A predicate to sort by, descending with a leading `-`. Put `+` before a predicate that begins with `-`. `" + sortByLabel + "` sorts by the labels of the rows. Default: by subject."},
