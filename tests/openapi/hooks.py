@@ -24,6 +24,8 @@ ONLY_WHEN_VARIED = {
     "imports",
     "agent_name",
     "unchanged_since",
+    "steps",
+    "imported",
 }
 
 # Refusals, as "code field", by rules that the schemas do not express.
@@ -40,12 +42,14 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter person",
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_\w+)",
-    r"invalid_parameter (imports?|unchanged_since|agent_name)",
-    r"invalid_field (erasures|messages|texts)",
+    r"invalid_parameter (imports?|imported|steps|unchanged_since|agent_name)",
+    r"invalid_field (erasures|messages|texts|update|overrule|replaces)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",
-    r"missing_parameter (after|after_index)",
+    r"missing_parameter (after|after_index|prefer)",
     r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
     r"invalid_field (decisions\[\d+\]\.)?(basis|also|value)",
+    # Stored data: a prefix that does not end in / must be the scope of an API key.
+    r"invalid_field (texts\.)?prefix",
 ]
 
 # JSON Schema takes 1.0 and 1e30 for integers; the API wants digits, within 64 bits.
