@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -33,7 +34,20 @@ func parseCorrection(c *call) (req v1.CorrectRequest) {
 	for _, field := range []string{"claims", "corrects", "replaces", "inherit"} {
 		limits = append(limits, listLimit{field, v1.MaxBatchClaims, assertion.CodeInvalidField})
 	}
-	q.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &req, limits...))
+	var body struct { // package json would take a missing field of a claim for zero, which as a class is Regulatory
+		v1.CorrectRequest
+		Claims []json.RawMessage `json:"claims"`
+	}
+	q.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &body, limits...))
+	req = body.CorrectRequest
+	for _, text := range body.Claims {
+		claim, err := assertion.DecodeJSON(text)
+		if err != nil {
+			q.refuse(err)
+			return req
+		}
+		req.Claims = append(req.Claims, *claim)
+	}
 	c.requireAgent(req.AgentID)
 	c.refuseEmpty("claims", len(req.Claims), v1.MaxBatchClaims)
 
@@ -43,7 +57,7 @@ func parseCorrection(c *call) (req v1.CorrectRequest) {
 	for i := range req.Claims {
 		claim, first := &req.Claims[i], &req.Claims[0]
 		claim.Signatures = nil
-		q.refuse(cmp.Or(claim.Normalize(), claim.Validate(), c.checkInScope("subject", claim.Subject)))
+		q.refuse(cmp.Or(claim.Validate(), c.checkInScope("subject", claim.Subject)))
 		if claim.Subject != first.Subject || claim.Predicate != first.Predicate || claim.SourceHash != first.SourceHash {
 			refuse(fmt.Sprintf("claims[%d]", i), "it has another subject, predicate or source than the first", "plan one correction for each")
 		}

@@ -67,6 +67,8 @@ func generate(root string) ([]byte, error) {
 	g.schemas["TierResult"].Properties.Set("winner", g.schemas["TierValue"])
 	// Generated clients know the body of POST /v1/decisions as SettlementContent.
 	g.schemas["SettlementContent"].Properties.Set("last_decision", g.schemas["SettleRequest"].Properties.Value("last_decision"))
+	// The claims of a correction are read as those of POST /v1/assert/prepare are.
+	g.schemas["CorrectRequest"].Properties.Value("claims").Items = ref("AssertionInput")
 	g.schemas["PredicateChange"] = predicateChange(g.schemas["PredicateContent"])
 	for _, name := range []string{"TierValue", "Beside", "Backing", "SettleRequest"} {
 		delete(g.schemas, name)

@@ -39,7 +39,7 @@ type CorrectRequest struct {
 	Dated *bool `json:"dated,omitempty"`
 	// Inherit lists what the author has left open: `source_class` and `confidence`, which then come from the agent's last claim from
 	// that source, and `denies`, with which another value in the place of a denial is denied too.
-	Inherit []string `json:"inherit,omitempty" constraint:"maxItems=3"`
+	Inherit []string `json:"inherit,omitempty" constraint:"maxItems=3,enum=source_class|confidence|denies"`
 	// Update says that the claims in `corrects` were right, and the fact has changed. The new ones keep their own date and period.
 	Update bool `json:"update,omitempty"`
 	// Overrule says that an administrator corrects the agent's one claim in `corrects`, with another signing key. The agent's

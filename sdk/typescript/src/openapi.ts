@@ -3298,13 +3298,13 @@ export interface components {
             /** @description The agent whose claims are corrected, with those of its earlier keys. */
             agent_id: components["schemas"]["AgentID"];
             /** @description The right value or list, unsigned. They have one subject, predicate and source. */
-            claims: components["schemas"]["PreparedAssertion"][];
+            claims: components["schemas"]["AssertionInput"][];
             /** @description Names the wrong claims. The new ones take their date, their period and their place in a list. */
             corrects?: components["schemas"]["Hash"][];
             /** @description The author has chosen the timestamp of the claims, which then stays. If it is left out, that holds for a timestamp which is more than five minutes old. */
             dated?: boolean;
             /** @description Lists what the author has left open: `source_class` and `confidence`, which then come from the agent's last claim from that source, and `denies`, with which another value in the place of a denial is denied too. */
-            inherit?: string[];
+            inherit?: ("source_class" | "confidence" | "denies")[];
             /** @description An administrator corrects the agent's one claim in `corrects`, with another signing key. The agent's other claims that would stand against the correction go too. */
             overrule?: boolean;
             /** @description Names them by a current value of the agent instead, in one or more spellings. */

@@ -1607,6 +1607,17 @@ class Context(TypedDict):
     sections: list[ContextSection]
 
 
+class CorrectRequest(TypedDict):
+    agent_id: AgentID
+    claims: list[AssertionInput]
+    corrects: NotRequired[list[Hash]]
+    replaces: NotRequired[list[Object]]
+    dated: NotRequired[bool]
+    inherit: NotRequired[list[Literal["source_class", "confidence", "denies"]]]
+    update: NotRequired[bool]
+    overrule: NotRequired[bool]
+
+
 class CoveredSource(TypedDict):
     name: str
     hash: Hash
@@ -2477,17 +2488,6 @@ class ContestedQuestion(TypedDict):
     voices: int
     last_decision: NotRequired[int]
     findings: NotRequired[list[Finding]]
-
-
-class CorrectRequest(TypedDict):
-    agent_id: AgentID
-    claims: list[PreparedAssertion]
-    corrects: NotRequired[list[Hash]]
-    replaces: NotRequired[list[Object]]
-    dated: NotRequired[bool]
-    inherit: NotRequired[list[str]]
-    update: NotRequired[bool]
-    overrule: NotRequired[bool]
 
 
 class CorrectedClaim(TypedDict):

@@ -72,7 +72,7 @@ function problemOf(given: NamedClaim | undefined, change: Change, choices: Choic
   if (!given) return "a claim that was not given";
   const { dated, update, inherit = [] } = choices;
   for (const name of ["source_class", "confidence", "source_hash"] as const) {
-    if (change[name] !== given[name] && !inherit.includes(name)) return name;
+    if (change[name] !== given[name] && !inherit.some((open) => open === name)) return name;
   }
 
   const tooLate = change.timestamp > unixSeconds() + MAX_AHEAD;

@@ -143,7 +143,7 @@ export class Memory {
 
     const dated = options.timestamp !== undefined;
     const stated: Record<string, unknown> = { ...options, denies: options.source_metadata?.denies };
-    const inherit = ["source_class", "confidence", "denies"].filter((name) => stated[name] === undefined);
+    const inherit = (["source_class", "confidence", "denies"] as const).filter((name) => stated[name] === undefined);
     const wrong = replaces === undefined ? undefined : normalObject(this.#scope.storedValue(replaces));
     const plan = await planCorrection(author.client, author.key, given, { dated, inherit, replaces: wrong && [wrong] });
     const { claims, targets: corrects } = plan;
