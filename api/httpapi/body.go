@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -154,7 +155,7 @@ func decodeStrictly(body []byte, into any) error {
 	f := &fault.Error{Code: assertion.CodeInvalidField, Detail: err.Error(), Fix: "send the fields that /docs lists, with their types"}
 	var mistyped *json.UnmarshalTypeError
 	if errors.As(err, &mistyped) {
-		f.Field, f.Detail = withoutIndexes(mistyped.Field), "cannot be a JSON "+fault.Excerpt(mistyped.Value)
+		f.Field, f.Detail = fieldAt(mistyped.Field), "cannot be a JSON "+fault.Excerpt(mistyped.Value)
 		if f.Field == "vector" && strings.HasPrefix(mistyped.Value, "number ") { // the value is named only if it overflows
 			f.Code, f.Detail, f.Fix = assertion.CodeVectorInvalid, "a component is beyond single precision", "scale the embedding down"
 		}
@@ -164,10 +165,13 @@ func decodeStrictly(body []byte, into any) error {
 	return f
 }
 
-// withoutIndexes returns the field at a path such as vector.3. Since Go 1.27, a path also has the indexes in lists.
-func withoutIndexes(path string) string {
-	isIndex := func(part string) bool { return strings.Trim(part, "0123456789") == "" }
-	return fault.Excerpt(strings.Join(slices.DeleteFunc(strings.Split(path, "."), isIndex), "."))
+// fieldAt returns the field at a path of package json, such as vector.3. A path also has the Go names of
+// embedded structs and, since Go 1.27, the indexes in lists.
+func fieldAt(path string) string {
+	isNoField := func(part string) bool {
+		return strings.Trim(part, "0123456789") == "" || unicode.IsUpper(rune(part[0]))
+	}
+	return fault.Excerpt(strings.Join(slices.DeleteFunc(strings.Split(path, "."), isNoField), "."))
 }
 
 func tooLarge(limit int64) error {

@@ -29,3 +29,13 @@ func TestNullIsNoItemOfAList(t *testing.T) {
 		}
 	}
 }
+
+func TestAMistypedFieldIsNamedAsInTheBody(t *testing.T) {
+	f := newFixture(t)
+	for body, field := range map[string]string{`{"dated":1}`: "dated", `{"inherit":["denies",1]}`: "inherit"} {
+		answer := f.do(http.MethodPost, "/v1/correct/prepare", body, jsonType).Body.String()
+		if !strings.Contains(answer, `"field":"`+field+`"`) {
+			t.Errorf("%s: %.300s", body, answer)
+		}
+	}
+}
