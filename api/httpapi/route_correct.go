@@ -30,15 +30,18 @@ func prepareCorrectionRoute() route {
 
 func parseCorrection(c *call) (req v1.CorrectRequest) {
 	q := &c.query
-	var limits []listLimit
-	for _, field := range []string{"claims", "corrects", "replaces", "inherit"} {
+	inheritable := []string{v1.InheritClass, v1.InheritConfidence, v1.InheritDenial}
+	limits := []listLimit{{"inherit", len(inheritable), assertion.CodeInvalidField}}
+	for _, field := range []string{"claims", "corrects", "replaces"} {
 		limits = append(limits, listLimit{field, v1.MaxBatchClaims, assertion.CodeInvalidField})
 	}
+
 	var body struct { // package json would take a missing field of a claim for zero, which as a class is Regulatory
 		v1.CorrectRequest
 		Claims []json.RawMessage `json:"claims"`
 	}
 	q.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &body, limits...))
+
 	req = body.CorrectRequest
 	for _, text := range body.Claims {
 		claim, err := assertion.DecodeJSON(text)
@@ -48,6 +51,7 @@ func parseCorrection(c *call) (req v1.CorrectRequest) {
 		}
 		req.Claims = append(req.Claims, *claim)
 	}
+
 	c.requireAgent(req.AgentID)
 	c.refuseEmpty("claims", len(req.Claims), v1.MaxBatchClaims)
 
@@ -63,7 +67,7 @@ func parseCorrection(c *call) (req v1.CorrectRequest) {
 		}
 	}
 	for _, name := range req.Inherit {
-		if !slices.Contains([]string{v1.InheritClass, v1.InheritConfidence, v1.InheritDenial}, name) {
+		if !slices.Contains(inheritable, name) {
 			refuse("inherit", fmt.Sprintf("%q cannot be inherited", fault.Excerpt(name)), "name source_class, confidence or denies")
 		}
 	}
