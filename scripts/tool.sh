@@ -32,8 +32,8 @@ build_etcd() { go build -C tests/bench/etcd -ldflags=-s -o "$1/etcd" .; }
 for name in "$@"; do
   case $name in
     actionlint) go_tool "$name" github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 ;;
-    golangci-lint) go_tool "$name" github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 ;;
-    govulncheck) go_tool "$name" golang.org/x/vuln/cmd/govulncheck@v1.9.0 ;;
+    golangci-lint) go_tool "$name" github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0 ;;
+    govulncheck) go_tool "$name" golang.org/x/vuln/cmd/govulncheck@v1.11.0 ;;
     etcd) cached "$name" "$(go env GOVERSION; cat tests/bench/etcd/*)" build_etcd ;;
     sdk-python) python_tools "$name" sdk/python/requirements-dev.txt ;;
     site-tools) python_tools "$name" docs/site/requirements.txt ;;

@@ -31,7 +31,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod # the oldest Go that works; the nightly run has that of the releases
+          go-version-file: scripts/go-version
           cache: false # the container has caches of its own
       # The script needs root on Debian 12, whose packages it installs in fixed versions. It also starts
       # a Docker engine, cuts networks and mounts loop devices, so the container is privileged and sees

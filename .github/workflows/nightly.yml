@@ -43,22 +43,22 @@ jobs:
           go-version-file: scripts/go-version
       - run: make fuzz
 
-  oldest-go:
+  two-go-versions:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
+          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: 1.26.x
-          check-latest: true
-      - run: make test
-      - name: Share a cluster and its data with a build of the released Go
+          go-version-file: scripts/go-version
+      - name: Share a cluster and its data with 0.9, built by a Go that has the tables of Unicode 15
         run: |
           . scripts/go-env.sh
-          GOTOOLCHAIN="go$(cat scripts/go-version)" go build -o "$RUNNER_TEMP/stemedb" ./cmd/stemedb
+          git archive --prefix=0.9/ 73a40649 | tar -x -C "$RUNNER_TEMP"
+          GOTOOLCHAIN=go1.26.8 go build -C "$RUNNER_TEMP/0.9" -o "$RUNNER_TEMP/stemedb" ./cmd/stemedb
           STEMEDB_TEST_OTHER_BUILD="$RUNNER_TEMP/stemedb" go test -vet=off -v -run TestBuildsOfTwoGoVersions ./tests/clustertest
 
   macos:

@@ -166,7 +166,7 @@ func decodeStrictly(body []byte, into any) error {
 }
 
 // fieldAt returns the field at a path of package json, such as vector.3. A path also has the Go names of
-// embedded structs and, since Go 1.27, the indexes in lists.
+// embedded structs, and the indexes in lists.
 func fieldAt(path string) string {
 	isNoField := func(part string) bool {
 		return strings.Trim(part, "0123456789") == "" || unicode.IsUpper(rune(part[0]))

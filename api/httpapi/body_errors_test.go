@@ -7,8 +7,7 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
-// Go 1.27 reports the index in a list too.
-func TestAMistypedFieldIsNamedAlikeByEveryGo(t *testing.T) {
+func TestAMistypedFieldIsNamedWithoutItsIndex(t *testing.T) {
 	for body, want := range map[string]string{
 		`{"vector":[1,1e39]}`:          "vector " + assertion.CodeVectorInvalid,
 		`{"vector":[1,"2"]}`:           "vector " + assertion.CodeInvalidField,

@@ -16,7 +16,7 @@ func TestBuildsOfTwoGoVersionsShareTheirData(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
 	other := os.Getenv("STEMEDB_TEST_OTHER_BUILD")
 	if other == "" {
-		t.Skip("STEMEDB_TEST_OTHER_BUILD names no stemedb that another Go has built from this commit")
+		t.Skip("STEMEDB_TEST_OTHER_BUILD names no stemedb of this or the previous version that another Go has built")
 	}
 	t.Parallel()
 

@@ -1,7 +1,7 @@
 // Package unicode15 classifies, folds and normalises text as Unicode 15.0 does, whichever version Go has.
 //
-// Signatures, the hashes of erased names, the search index and the comparison of values are defined by 15.0, which
-// Go 1.26 has. A later Go has later tables, and golang.org/x/text follows it. Nodes that were built with different
+// Signatures, the hashes of erased names, the search index and the comparison of values are defined by 15.0.
+// Go has later tables, and golang.org/x/text follows it. Nodes that were built with different
 // versions must still compute the same bytes, so whatever is hashed, stored or applied from the log uses this package.
 // tests/architecture checks that.
 //

@@ -63,8 +63,8 @@ func fitting(measured float64, u Unit) float64 {
 	return math.Ceil(limit)
 }
 
-// budgetedGo is the version of Go for which the budgets of memory hold. Go 1.27, for example, has another encoding/json.
-const budgetedGo = "go1.26"
+// budgetedGo is the version of Go for which the budgets of memory hold. The standard library of another allocates differently.
+const budgetedGo = "go1.27"
 
 // Check fails the test if what an operation has cost exceeds its budget, or lies so
 // far below it that the budget no longer constrains it.
