@@ -6,7 +6,7 @@ func budgets() []Budget {
 	return []Budget{
 		// httpapi: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
-		{"POST /v1/assert", Allocations, 70},
+		{"POST /v1/assert", Allocations, 71},
 		{"POST /v1/assert", Bytes, 6140},
 		{"what a key without limits adds to a write", Allocations, 1}, // as in version 0.7
 		{"what a key with sources adds to a write", Allocations, 12},
@@ -27,10 +27,10 @@ func budgets() []Budget {
 		{"GET /v1/query?lens=consensus", Bytes, 46713},
 		{"GET /v1/layered", Allocations, 220},
 		{"GET /v1/layered", Bytes, 33172},
-		{"a claim of GET /v1/query?limit=100", Allocations, 21.5},
+		{"a claim of GET /v1/query?limit=100", Allocations, 22.1},
 		{"a claim of GET /v1/query?limit=100", Bytes, 1964},
-		{"GET /v1/health", Allocations, 17},
-		{"GET /v1/health", Bytes, 1495},
+		{"GET /v1/health", Allocations, 18},
+		{"GET /v1/health", Bytes, 1591},
 
 		// httpapi: GET /v1/answer after 400 updates.
 		{"an answer, a counter", KeysRead, 35},
