@@ -10,7 +10,7 @@ export interface paths {
         };
         /**
          * A profile of this node
-         * @description For `go tool pprof`: profile, trace, allocs, block, goroutine, heap, mutex, threadcreate. The two first take `seconds`. With authentication on: the role admin.
+         * @description For `go tool pprof`: profile, trace, allocs, block, goroutine, goroutineleak, heap, mutex, threadcreate. The two first take `seconds`. With authentication on: the role admin.
          */
         get: operations["profile"];
         put?: never;
