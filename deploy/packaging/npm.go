@@ -62,7 +62,7 @@ func (r *release) compileSDK(ctx context.Context) (*npmPackage, error) {
 		return nil, fmt.Errorf("copy the TypeScript SDK: %w", err)
 	}
 
-	tsc := exec.CommandContext(ctx, "node", "node_modules/typescript/bin/tsc", "-p", "tsconfig.build.json")
+	tsc := exec.CommandContext(ctx, "node", "node_modules/@typescript/native/bin/tsc", "-p", "tsconfig.build.json")
 	tsc.Dir = copied
 	if messages, err := tsc.CombinedOutput(); err != nil { // type errors go to standard output
 		return nil, fmt.Errorf("compile the TypeScript SDK, which needs Node and `npm ci` in %s: %w\n%s", dir, err, messages)

@@ -9,5 +9,5 @@ function npm(command) {
   execSync(`npm ${command} --prefix . --global=false --dry-run=false`, { stdio: ["ignore", 2, 2] });
 }
 
-if (!existsSync("node_modules/typescript")) npm("ci --ignore-scripts --include=dev --no-audit --no-fund");
+if (!existsSync("node_modules/@typescript/native")) npm("ci --ignore-scripts --include=dev --no-audit --no-fund");
 npm("run --silent build");

@@ -27,7 +27,7 @@ export async function* linesOf(source: ByteSource, maxBytes: number): AsyncGener
   let parts: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of chunksOf(source)) {
-    for (let start = 0; start < chunk.length; ) {
+    for (let start = 0; start < chunk.length;) {
       const end = chunk.indexOf(NEWLINE, start) + 1 || chunk.length;
       parts.push(chunk.subarray(start, end));
       size += end - start;

@@ -29,7 +29,7 @@ async function recipeWith(sdk: string, variables: { memory: Memory; model: unkno
   return import(`${pathToFileURL(file).href}?${crypto.randomUUID()}`);
 }
 
-for (const sdk of ["ai", "ai-7"]) {
+for (const sdk of ["ai", "ai-6"]) {
   test(`the recipe keeps the steps of tools with the package ${sdk}`, async () => {
     const { jsonSchema, stepCountIs } = await import(sdk);
     const memory = await memoryOf(sdk);

@@ -83,5 +83,7 @@ test("the tarball installs, runs the README, and has working types", async (t) =
     await db.skeptic({ subjekt: "a" });`;
   writeFileSync(join(cwd, "typed.mts"), typed);
   const flags = ["--noEmit", "--strict", "--skipDefaultLibCheck", "--module", "nodenext", "--target", "es2022"];
-  await run(join(PACKAGE, "node_modules/.bin/tsc"), [...flags, "typed.mts"], { cwd });
+  for (const compiler of ["@typescript/native", "typescript"]) {
+    await run(process.execPath, [join(PACKAGE, "node_modules", compiler, "bin/tsc"), ...flags, "typed.mts"], { cwd });
+  }
 });
