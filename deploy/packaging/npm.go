@@ -18,11 +18,10 @@ func (p platform) npmName() string { return p.os + "-" + strings.Replace(p.arch,
 // launcher is the command of a program, and runs the one for the machine's platform. Yarn gives every script to Node.
 const launcher = `#!/usr/bin/env node
 import { spawn } from "node:child_process";
-import { basename } from "node:path";
-import { fileURLToPath } from "node:url";
+import { basename, join } from "node:path";
 
-const path = ["../programs", process.platform + "-" + process.arch, basename(import.meta.url, ".js")].join("/");
-const child = spawn(fileURLToPath(new URL(path, import.meta.url)), process.argv.slice(2), { stdio: "inherit" });
+const path = join(import.meta.dirname, "../programs", process.platform + "-" + process.arch, basename(import.meta.filename, ".js"));
+const child = spawn(path, process.argv.slice(2), { stdio: "inherit" });
 process.on("SIGINT", () => {}); // the terminal sends it to the program too
 process.on("SIGTERM", () => child.kill());
 child.on("exit", (code) => process.exit(code ?? 1));

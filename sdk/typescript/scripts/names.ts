@@ -1,7 +1,6 @@
 // Lists the public names of the SDK in a folder: what it exports, and the members of its classes and types.
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import ts from "typescript";
+import ts from "typescript"; // version 5, which openapi-typescript needs; @typescript/native compiles the SDK
 
 export function publicNames(folder: string): string[] {
   const entries = { stemedb: join(folder, "src/index.ts"), "stemedb/node": join(folder, "src/keyring.ts") };
@@ -27,5 +26,5 @@ export function publicNames(folder: string): string[] {
   return [...names].sort();
 }
 
-const [, program, folder] = process.argv;
-if (program && folder && import.meta.url === pathToFileURL(program).href) console.log(publicNames(folder).join("\n"));
+const [, , folder] = process.argv;
+if (import.meta.main && folder) console.log(publicNames(folder).join("\n"));

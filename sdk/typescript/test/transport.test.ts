@@ -151,9 +151,7 @@ test("requests opt out of a framework's cache, in a way that the runtime takes",
   await new Client("http://127.0.0.1:1").query();
   await new Client("http://127.0.0.1:1", { fetch }).assert(claim);
 
-  const original = Object.getOwnPropertyDescriptor(globalThis, "navigator");
-  t.after(() => Object.defineProperty(globalThis, "navigator", original ?? { value: undefined }));
-  Object.defineProperty(globalThis, "navigator", { value: { userAgent: "Cloudflare-Workers" }, configurable: true });
+  t.mock.getter(globalThis, "navigator", () => ({ userAgent: "Cloudflare-Workers" }));
   await new Client("http://127.0.0.1:1").query();
 
   const inNode = { cache: "no-store", next: undefined };

@@ -1,4 +1,4 @@
-// Node's fetch cannot be given a further certificate authority once the process runs. So a node whose CA it does not
+// Node's fetch can be given a further certificate authority only for the whole process. So a node whose CA it does not
 // know is asked through node:https instead, with the authorities in STEMECTL_CA.
 import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";

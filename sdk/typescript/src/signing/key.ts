@@ -14,9 +14,6 @@ interface KeyOptions {
   extractable?: boolean;
 }
 
-// Spelled through `crypto` because Node's typings have no global CryptoKey.
-type PrivateKey = Parameters<typeof crypto.subtle.sign>[1];
-
 /** What precedes the seed in the PKCS #8 form of an Ed25519 key (RFC 8410). */
 const PKCS8_PREFIX = "302e020100300506032b657004220420";
 const PEM = /-----BEGIN PRIVATE KEY-----([\sA-Za-z0-9+/=]+)-----END PRIVATE KEY-----/;
@@ -28,7 +25,7 @@ const fromBase64 = (text: string) =>
 export class Key implements Signer {
   constructor(
     readonly agentId: string,
-    readonly privateKey: PrivateKey,
+    readonly privateKey: CryptoKey,
   ) {}
 
   static generate(options?: KeyOptions): Promise<Key> {

@@ -186,10 +186,7 @@ async function whileUnderWay(
   input: () => Promise<void>,
   end: "continue" | "abort" = "continue",
 ): Promise<void> {
-  let release = (): void => {};
-  const released = new Promise<void>((resolve) => {
-    release = resolve;
-  });
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   await visitor.page.route("**/console/settle", (route) => released.then(() => route[end]()));
   await input();
   release();

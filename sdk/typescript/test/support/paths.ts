@@ -1,8 +1,7 @@
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 
 // This file runs from build/test/support.
-export const PACKAGE = fileURLToPath(new URL("../../..", import.meta.url));
+export const PACKAGE = join(import.meta.dirname, "..", "..", "..");
 export const REPOSITORY = join(PACKAGE, "..", "..");
 
 /** A program that `make build` made, unless SDK_TEST_BIN names another folder. */
