@@ -6,6 +6,7 @@ import selectors
 import shutil
 import subprocess
 import sys
+import threading
 import warnings
 import weakref
 from collections.abc import Iterable
@@ -16,7 +17,7 @@ from typing import Any, NamedTuple
 
 from ._folder_key import choose_key
 from ._model_process import DEFAULT_MODEL, model_name, running_model, start_model
-from ._process import PerProcess, new_lock
+from ._process import PerProcess
 from .errors import FolderWarning, StemeDBError
 from .keys import Key
 
@@ -89,7 +90,7 @@ def _end(process: subprocess.Popen[bytes], owner: int) -> None:
 
 _Commands = weakref.WeakValueDictionary[Path, _Command]
 _commands = PerProcess(_Commands)  # so that a process runs one for each folder
-_starting = PerProcess(new_lock)
+_starting = PerProcess(threading.Lock)
 
 
 class LocalNode:

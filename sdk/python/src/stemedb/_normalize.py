@@ -38,14 +38,6 @@ _UNICODE_15_RUN = re.compile(
     r"\U00011380-\U000113ff\U00016100-\U0001613f\U00016d40-\U00016d7f\U0001e5d0-\U0001e5ff"
     r"\U0001e6c0-\U0001e6ff]+"
 )
-# The marks that 15.0 added, by an older mark of the same class that composes with nothing.
-_MARKS_NEW_IN_15 = {
-    "\u094d": "\U00011f41\U00011f42",
-    "\u0316": "\U00010efd\U00010efe\U00010eff\U0001e4ee",
-    "\u0305": "\U0001e08f\U0001e4ef",
-    "\u0315": "\U0001e4ec\U0001e4ed",
-}
-_STAND_INS = {ord(mark): old for old, marks in _MARKS_NEW_IN_15.items() for mark in marks}
 
 
 def text(value: object, field: str, code: str) -> str:
@@ -61,19 +53,9 @@ def text(value: object, field: str, code: str) -> str:
 
 
 def _composed(run: str, field: str) -> str:
-    """NFC of characters that Unicode 15.0 has, also in Python 3.11, whose tables lack some."""
-    disguised = run.translate(_STAND_INS)
-    _check_combining_marks(disguised, field)
-    normal = unicodedata.normalize("NFC", disguised)
-    if disguised == run:
-        return normal
-
-    # Marks of one class keep their order, so the nth stand-in is the nth mark that it stood for.
-    for stand_in, marks in _MARKS_NEW_IN_15.items():
-        originals = [mark for mark in run if mark in stand_in + marks]
-        pieces = normal.split(stand_in)
-        normal = "".join(a + b for a, b in zip(pieces, [*originals, ""], strict=True))
-    return normal
+    """NFC of characters that Unicode 15.0 has, which is the same in every later version."""
+    _check_combining_marks(run, field)
+    return unicodedata.normalize("NFC", run)
 
 
 def _check_combining_marks(value: str, field: str) -> None:

@@ -1,7 +1,6 @@
 """State that a forked process must not share with its parent."""
 
 import os
-import threading
 from collections.abc import Callable
 from typing import Any, Generic, TypeVar
 
@@ -29,8 +28,3 @@ class PerProcess(Generic[T]):
         if process not in self._values:
             self._values.setdefault(process, self._make())  # another thread may be faster
         return self._values[process]
-
-
-def new_lock() -> threading.Lock:
-    """Make a lock. Unlike threading.Lock, this can be pickled in every version of Python."""
-    return threading.Lock()

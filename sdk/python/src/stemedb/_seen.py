@@ -1,10 +1,11 @@
 """How far a client has seen the log, also across restores."""
 
+import threading
 from typing import NamedTuple
 
 from ._http import CLUSTER_HEADER, header_number
 from ._io import Reply
-from ._process import PerProcess, new_lock
+from ._process import PerProcess
 
 
 class Place(NamedTuple):
@@ -27,7 +28,7 @@ class Seen:
     def __init__(self) -> None:
         self.current = ""  # the cluster that reads are meant for
         self._indexes: dict[str, int] = {}
-        self._lock = PerProcess(new_lock)
+        self._lock = PerProcess(threading.Lock)
 
     def highest(self, cluster: str = "") -> Place:
         """Return the highest index seen in a cluster, by default in the current one."""

@@ -103,7 +103,6 @@ class AsyncMemory:
     @property
     def key(self) -> Key:
         """The key that signs, which is created when it is first needed."""
-        # cached_property has a lock in Python 3.11, which a fork may inherit.
         if self._key is None or not self._key_is_final:
             self._key, self._key_is_final = self._choose_key(), True
         return self._key
