@@ -9,7 +9,6 @@ import subprocess
 from collections.abc import AsyncIterator, Iterator
 from contextlib import AbstractAsyncContextManager, asynccontextmanager, contextmanager
 from pathlib import Path
-from typing import TypeAlias
 
 import httpx2
 import mcp
@@ -20,7 +19,7 @@ from mcp.types import TextContent
 from nodes import STEMECTL
 from stemedb import Claim, Client, Key
 
-Session: TypeAlias = AbstractAsyncContextManager[mcp.Client]
+type Session = AbstractAsyncContextManager[mcp.Client]
 
 # "auto" speaks the newest protocol that the server has, "legacy" the one with a handshake.
 pytestmark = pytest.mark.parametrize("mode", ["auto", "legacy"])

@@ -68,7 +68,7 @@ def simulated_nodes(db: AsyncClient, per_second: float, status: int = 200) -> li
         yield body
 
     @asynccontextmanager
-    async def send(request: httpx2.Request, *_: object) -> AsyncGenerator[Reply, None]:
+    async def send(request: httpx2.Request, *_: object) -> AsyncGenerator[Reply]:
         requests.append(request)
         now = asyncio.get_running_loop().time()
         done = max(idle_at.get(request.url.port, 0), now) + 1 / per_second

@@ -161,7 +161,7 @@ def test_other_parameters(db: Client, key: Key, name: str) -> None:
     ],
     ids=lambda column: str(column.dtype),
 )
-def test_a_narrow_float_prints_only_as_a_value(key: Key, column: "pd.Series[Any]") -> None:
+def test_a_narrow_float_prints_only_as_a_value(key: Key, column: pd.Series[Any]) -> None:
     sure = np.float32(0.9)
     wide = pd.DataFrame({"subject": ["a", "b"], "price": column, "confidence": sure})
     long = wide.rename(columns={"price": "value"}).assign(predicate="price")

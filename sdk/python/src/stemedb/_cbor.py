@@ -2,9 +2,8 @@
 
 import struct
 from collections.abc import Sequence
-from typing import TypeAlias
 
-Item: TypeAlias = "bool | int | float | bytes | str | Sequence[Item] | None"
+type Item = bool | int | float | bytes | str | Sequence[Item] | None
 
 _UNSIGNED, _BYTES, _TEXT, _ARRAY = 0x00, 0x40, 0x60, 0x80
 

@@ -7,7 +7,7 @@ import time
 from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import replace
-from typing import Any, TypeAlias, TypeVar
+from typing import Any
 
 import httpx2
 
@@ -26,9 +26,7 @@ from .errors import APIError, NodeTooOldError, UnreachableError
 from .options import Connection
 from .work import find_nonce
 
-T = TypeVar("T")
-U = TypeVar("U")
-Reader: TypeAlias = Callable[[str, Reply], Awaitable[T]]
+type Reader[T] = Callable[[str, Reply], Awaitable[T]]
 
 DEFAULT_URL = "http://localhost:18180"
 MAX_PROOFS = 5  # for one request
@@ -115,7 +113,7 @@ class Cluster:
         given = {name: value for name, value in body.items() if value is not None}
         return await self.send(Call("POST", path, parameters or {}, encode_json(given)), read_json)
 
-    async def send(self, call: Call, read: Reader[T]) -> T:
+    async def send[T](self, call: Call, read: Reader[T]) -> T:
         """Go round the nodes, pausing after each round, until one answers.
 
         A retry after `overloaded` also needs a credit. An attempt that has none even after a pause
@@ -162,7 +160,7 @@ class Cluster:
     @asynccontextmanager
     async def open(
         self, node: str, call: Call, silence: float, longest_work: float = _LONGEST_WORK
-    ) -> AsyncGenerator[Reply, None]:
+    ) -> AsyncGenerator[Reply]:
         """Send a request to one node, once, and yield its reply if that is a success.
 
         A slow call may be silent for `longest_work` seconds, as long as its node answers probes.
@@ -268,14 +266,14 @@ class Cluster:
         try:
             async with self.open(node, _STATUS, _WAIT_FOR_VERSION) as reply:
                 return await read_json(node, reply)
-        except (APIError, UnreachableError):
+        except APIError, UnreachableError:
             return {}
 
     async def _is_alive(self, node: str, silence: float) -> bool:
         try:
             async with self.open(node, Call("GET", "/livez"), silence):
                 return True
-        except (APIError, UnreachableError):
+        except APIError, UnreachableError:
             return False
 
     def _hung(self) -> list[str]:
@@ -294,7 +292,7 @@ class Cluster:
         for_refusal = min(_REFUSAL_WAIT, left - _RESERVE_FOR_NEXT_NODE)
         return min(left, max(share, for_refusal, _SHORTEST_SILENCE))
 
-    async def _attempt(self, node: str, call: Call, read: Reader[T], deadline: float) -> T:
+    async def _attempt[T](self, node: str, call: Call, read: Reader[T], deadline: float) -> T:
         proofs = 0
         while True:
             try:
@@ -310,14 +308,14 @@ class Cluster:
                 call.proof = await self._prove(refusal, deadline)
                 proofs += 1
 
-    async def _exchange(self, node: str, call: Call, read: Reader[T], deadline: float) -> T:
+    async def _exchange[T](self, node: str, call: Call, read: Reader[T], deadline: float) -> T:
         """Ask one node, and start over if it doubts the index that this client has added.
 
         A linearizable read then shows where the cluster really stands, since it sees every
         acknowledged write.
         """
 
-        async def ask(call: Call, read: Reader[U]) -> U:
+        async def ask[U](call: Call, read: Reader[U]) -> U:
             longest_work = _time_left(deadline) if self._absolute else _LONGEST_WORK
             async with self.open(node, call, self._patience(call, deadline), longest_work) as reply:
                 return await read(node, reply)
@@ -365,7 +363,7 @@ class ScopedCluster(Cluster):
         self.__dict__, self._prefix = cluster.__dict__, prefix  # all other state is shared
         self._check = check
 
-    async def send(self, call: Call, read: Reader[T]) -> T:
+    async def send[T](self, call: Call, read: Reader[T]) -> T:
         await self._check()
         return await super().send(replace(call, scope=self._prefix), read)
 

@@ -3,7 +3,7 @@
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from ._http import Call, encode_json, read_json
 from ._lists import _MARK
@@ -19,8 +19,6 @@ _EVENT = "stemedb:event"
 _MAX_CORRECTED = 16  # by one request
 _MAX_AHEAD = 24 * 60 * 60  # of this machine's clock, for a planned date
 _FAULTY = "the node's plan for the correction is faulty, so nothing was signed"
-
-_AnyClaim = TypeVar("_AnyClaim", bound=Claim)
 
 
 @dataclass
@@ -87,7 +85,7 @@ async def _check_withdrawn(
             raise VerificationError(f"{_FAULTY}: {problem}")
 
 
-def _changed(claim: _AnyClaim, change: Mapping[str, Any]) -> _AnyClaim:
+def _changed[AnyClaim: Claim](claim: AnyClaim, change: Mapping[str, Any]) -> AnyClaim:
     fields = dict(claim._fields)
     fields.update(
         {n: change[n] for n in ("timestamp", "source_class", "confidence") if n in change}
@@ -97,7 +95,7 @@ def _changed(claim: _AnyClaim, change: Mapping[str, Any]) -> _AnyClaim:
     return claim.from_json(fields)
 
 
-def with_event(claim: _AnyClaim, event: str, not_before: int = 0) -> _AnyClaim:
+def with_event[AnyClaim: Claim](claim: AnyClaim, event: str, not_before: int = 0) -> AnyClaim:
     """Return an unsigned copy that a node takes for a new claim."""
     date = max(claim._fields["timestamp"], not_before)
     return _changed(claim, {"timestamp": date, "marks": {_EVENT: event}})

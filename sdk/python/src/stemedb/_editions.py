@@ -48,7 +48,7 @@ class EditionOptions(TypedDict, total=False):
 
 
 def import_dataframe(
-    frame: "pd.DataFrame",
+    frame: pd.DataFrame,
     source: str,
     options: EditionOptions,
     node: Mapping[str, str],
@@ -98,7 +98,7 @@ def import_dataframe(
     return report
 
 
-def _columns(frame: "pd.DataFrame") -> dict[str, Any]:
+def _columns(frame: pd.DataFrame) -> dict[str, Any]:
     """The columns by name, after the levels of the index that have a name of their own."""
     names = [printed(label) for label in frame.columns]
     if frame.columns.nlevels > 1 or len(set(names)) < len(names):
@@ -111,7 +111,7 @@ def _columns(frame: "pd.DataFrame") -> dict[str, Any]:
     return levels | {name: frame.iloc[:, at] for at, name in enumerate(names)}
 
 
-def _subject(frame: "pd.DataFrame", columns: dict[str, Any]) -> list[str]:
+def _subject(frame: pd.DataFrame, columns: dict[str, Any]) -> list[str]:
     """The columns that name a row if the caller names none. An unnamed index is added to them."""
     index = frame.index
     if index.names == [None] and "subject" in columns:
@@ -127,7 +127,7 @@ def _subject(frame: "pd.DataFrame", columns: dict[str, Any]) -> list[str]:
 
 
 def _mapping(
-    frame: "pd.DataFrame", columns: dict[str, Any], source: str, options: EditionOptions
+    frame: pd.DataFrame, columns: dict[str, Any], source: str, options: EditionOptions
 ) -> dict[str, Any]:
     # In a DataFrame, a cell has its type and says itself whether it is missing.
     mapping: dict[str, Any] = {"source": source, "object_type": "auto", "missing": []}
@@ -220,13 +220,13 @@ def _other(cell: Any) -> Any:
     raise TypeError(f"{type(cell).__name__} is no value: convert it, or leave it out of columns=")
 
 
-def _failure(ended: "subprocess.CompletedProcess[str]") -> StemeDBError:
+def _failure(ended: subprocess.CompletedProcess[str]) -> StemeDBError:
     problem = ("\n" + ended.stderr).rpartition("\nstemectl: ")[2].strip()
     problem = _SWITCH_FLAGS.sub(lambda flag: f"{flag[1].replace('-', '_')}=True", problem)
     return StemeDBError(problem or f"stemectl ended with status {ended.returncode}")
 
 
-def _refusals(path: Path, frame: "pd.DataFrame") -> list[dict[str, Any]]:
+def _refusals(path: Path, frame: pd.DataFrame) -> list[dict[str, Any]]:
     lines = path.read_bytes().splitlines() if path.exists() else []
     return [
         {

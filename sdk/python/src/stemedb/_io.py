@@ -14,15 +14,12 @@ import time
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator, Iterator
 from concurrent import futures
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
-from typing import Any, ClassVar, Concatenate, NamedTuple, ParamSpec, Protocol, Self, TypeVar, cast
+from typing import Any, ClassVar, Concatenate, NamedTuple, Protocol, Self, cast
 
 import httpx2
 
 from ._process import PerProcess
 from ._route import Route
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 class Reply(NamedTuple):
@@ -52,7 +49,7 @@ class IO(Protocol):
     async def sleep(self, seconds: float) -> None: ...
     async def wait(self, event: futures.Future[None], seconds: float) -> None: ...
     def call_later(self, seconds: float, work: Callable[[], None]) -> Callable[[], None]: ...
-    async def wait_for(self, work: Callable[[], T]) -> T: ...
+    async def wait_for[T](self, work: Callable[[], T]) -> T: ...
     async def close(self) -> None: ...
 
 
@@ -62,7 +59,7 @@ class _LoopClients:
     def __init__(self, route: Route, streams: bool) -> None:
         self._route, self._streams, self._closed = route, streams, False
         self._pools: dict[
-            asyncio.AbstractEventLoop, tuple[httpx2.AsyncClient, AsyncGenerator[None, None]]
+            asyncio.AbstractEventLoop, tuple[httpx2.AsyncClient, AsyncGenerator[None]]
         ] = {}
 
     async def get(self) -> httpx2.AsyncClient:
@@ -83,7 +80,7 @@ class _LoopClients:
             await pool[1].aclose()
 
 
-async def _closing(client: httpx2.AsyncClient) -> AsyncGenerator[None, None]:
+async def _closing(client: httpx2.AsyncClient) -> AsyncGenerator[None]:
     """Close a client when its loop ends: asyncio.run finishes the generators that have begun."""
     owner = os.getpid()
     try:
@@ -101,7 +98,7 @@ class AsyncIO:
     @asynccontextmanager
     async def send(
         self, request: httpx2.Request, probe: Probe | None, stream: bool
-    ) -> AsyncGenerator[Reply, None]:
+    ) -> AsyncGenerator[Reply]:
         pool = self._streams if stream else self._requests
         http = await pool.get().get()
         response = await self._probing(http.send(request, stream=True), probe)
@@ -112,7 +109,7 @@ class AsyncIO:
             yield Reply(response.status_code, response.headers, body)
 
     @staticmethod
-    async def _probing(step: Awaitable[T], probe: Probe | None) -> T:
+    async def _probing[T](step: Awaitable[T], probe: Probe | None) -> T:
         """Wait for a step of a request, for as long as its node answers the probe."""
         if probe is None:
             return await step
@@ -135,7 +132,7 @@ class AsyncIO:
     def call_later(self, seconds: float, work: Callable[[], None]) -> Callable[[], None]:
         return asyncio.get_running_loop().call_later(seconds, work).cancel
 
-    async def wait_for(self, work: Callable[[], T]) -> T:
+    async def wait_for[T](self, work: Callable[[], T]) -> T:
         return await asyncio.to_thread(work)
 
     async def close(self) -> None:
@@ -151,7 +148,7 @@ class BlockingIO:
     @asynccontextmanager
     async def send(
         self, request: httpx2.Request, probe: Probe | None, stream: bool
-    ) -> AsyncGenerator[Reply, None]:
+    ) -> AsyncGenerator[Reply]:
         pool = self._streams if stream else self._requests
         exchange = _BlockingExchange(probe)
 
@@ -179,7 +176,7 @@ class BlockingIO:
 
         return cancel
 
-    async def wait_for(self, work: Callable[[], T]) -> T:
+    async def wait_for[T](self, work: Callable[[], T]) -> T:
         return work()
 
     async def close(self) -> None:
@@ -223,7 +220,7 @@ class _BlockingExchange:
         else:
             self._last_step.add_done_callback(close)
 
-    async def _probing(self, step: Callable[[], T]) -> T:
+    async def _probing[T](self, step: Callable[[], T]) -> T:
         if self._probe is None:
             return step()
         outcome: futures.Future[T] = futures.Future()
@@ -256,7 +253,7 @@ class _Body:
     A forked child sees a broken connection, so that a watch resumes on a connection of its own.
     """
 
-    _inherited: ClassVar[list["_Body"]] = []  # kept from the garbage collector, which closes them
+    _inherited: ClassVar[list[_Body]] = []  # kept from the garbage collector, which closes them
 
     def __init__(
         self, read: Callable[[], Awaitable[bytes | None]], close: Callable[[], Awaitable[None]]
@@ -284,7 +281,7 @@ class _Body:
             self._inherited.append(self)
 
 
-async def in_own_thread(work: Callable[[], T]) -> T:
+async def in_own_thread[T](work: Callable[[], T]) -> T:
     """Wait for slow work outside asyncio's few shared threads, which also look up host names."""
     pool = futures.ThreadPoolExecutor(1, "stemedb")
     try:
@@ -293,7 +290,7 @@ async def in_own_thread(work: Callable[[], T]) -> T:
         pool.shutdown(wait=False)
 
 
-def _run(awaitable: Awaitable[T]) -> T:
+def _run[T](awaitable: Awaitable[T]) -> T:
     try:
         next(awaitable.__await__())
     except StopIteration as finished:
@@ -301,7 +298,7 @@ def _run(awaitable: Awaitable[T]) -> T:
     raise RuntimeError("a coroutine of the blocking client waited for something other than its IO")
 
 
-def blocking(
+def blocking[**P, T](
     method: Callable[Concatenate[Any, P], Awaitable[T]],
 ) -> Callable[Concatenate[Any, P], T]:
     """Turn a coroutine method into a plain one that calls it on `self._core`."""
@@ -313,13 +310,13 @@ def blocking(
     return call
 
 
-def blocking_generator(
-    method: Callable[Concatenate[Any, P], AsyncGenerator[T, None]],
-) -> Callable[Concatenate[Any, P], Generator[T, None, None]]:
+def blocking_generator[**P, T](
+    method: Callable[Concatenate[Any, P], AsyncGenerator[T]],
+) -> Callable[Concatenate[Any, P], Generator[T]]:
     """Like `blocking`, for a method that is an asynchronous generator."""
 
     @functools.wraps(method)
-    def iterate(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> Generator[T, None, None]:
+    def iterate(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> Generator[T]:
         items = method(self._core, *args, **kwargs)
         try:
             while True:

@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from email.utils import mktime_tz, parsedate_tz
 from itertools import product
-from typing import Any, TypeAlias
+from typing import Any
 from urllib.parse import urlsplit
 
 from ._io import in_own_thread
@@ -17,8 +17,8 @@ from .errors import StemeDBError
 
 #: Takes chat messages with a role and a content, and returns the text of the reply, the parsed
 #: claims, or the message or response of a chat library.
-Model: TypeAlias = Callable[[list[dict[str, str]]], Any]
-_Asker: TypeAlias = Callable[[list[dict[str, str]], Mapping[str, Any] | None], Awaitable[str]]
+type Model = Callable[[list[dict[str, str]]], Any]
+type _Asker = Callable[[list[dict[str, str]], Mapping[str, Any] | None], Awaitable[str]]
 
 _MAX_REPLY_BYTES = 1 << 20
 _PAUSES = (0.5, 1, 2)  # in seconds, before each further attempt

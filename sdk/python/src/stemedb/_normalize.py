@@ -86,7 +86,7 @@ def number(value: object, field: str) -> float:
         raise _wrong_type(value, field, "a number")
     try:
         double = float(value) + 0.0
-    except (OverflowError, ValueError):  # the latter for a signalling NaN
+    except OverflowError, ValueError:  # the latter for a signalling NaN
         double = math.inf
     if not math.isfinite(double):
         raise InvalidError("number_not_finite", field, "not finite; leave unknown values out")

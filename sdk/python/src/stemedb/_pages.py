@@ -1,15 +1,12 @@
 """Reading all pages of a table or of a find."""
 
 from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping
-from typing import Any, Generic, NamedTuple, TypeVar
-
-E = TypeVar("E", bound=Mapping[str, Any])
-R = TypeVar("R")
+from typing import Any, NamedTuple
 
 PAGE_SIZE = 1000
 
 
-class ListPage(NamedTuple, Generic[R, E]):
+class ListPage[R, E: Mapping[str, Any]](NamedTuple):
     """A response, its entries, and where the next ones begin."""
 
     response: R
@@ -18,12 +15,12 @@ class ListPage(NamedTuple, Generic[R, E]):
     after: str | None
 
 
-async def read_pages(
+async def read_pages[R, E: Mapping[str, Any]](
     read: Callable[[dict[str, Any]], Awaitable[ListPage[R, E]]],
     start: dict[str, Any],
     *,
     unlimited: bool = False,
-) -> AsyncGenerator[ListPage[R, E], None]:
+) -> AsyncGenerator[ListPage[R, E]]:
     """Yield the pages from the `after`, `cursor` and `limit` of `start`, each behind the last name.
 
     A sorted list has only offsets, which the writes of a loop would shift. So a loop that wants

@@ -2,12 +2,10 @@
 
 import os
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 
-class PerProcess(Generic[T]):
+class PerProcess[T]:
     """A value that each process makes for itself, such as a lock or a pool of connections.
 
     A child neither uses nor closes what it has inherited: another thread may have held its locks

@@ -9,7 +9,7 @@ from collections.abc import AsyncGenerator, Callable, Coroutine, Iterable, Mappi
 from contextlib import aclosing
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, Literal, TypeVar, Unpack, cast
+from typing import Any, Literal, Unpack, cast
 
 import httpx2
 
@@ -24,8 +24,6 @@ from .claim import source_hash as hash_of_source
 from .errors import APIError, InvalidError, StemeDBError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table, refuse_gaps
-
-T = TypeVar("T")
 
 _LONGEST_IN_URL = 300  # characters of a search
 _TRAILER_BYTES = 4096  # more than the last line of any export
@@ -58,7 +56,7 @@ class Reads:
 
     async def claims(
         self, subject: str | None = None, predicate: str | None = None, **options: Unpack[Read]
-    ) -> AsyncGenerator[types.Assertion, None]:
+    ) -> AsyncGenerator[types.Assertion]:
         """Yield the claims of every page of `query`. A warning is logged if some have expired."""
         async with aclosing(self._claims(subject, predicate, options, Gaps())) as claims:
             async for claim in claims:
@@ -66,7 +64,7 @@ class Reads:
 
     async def _claims(
         self, subject: str | None, predicate: str | None, options: Read, gaps: Gaps | None = None
-    ) -> AsyncGenerator[types.Assertion, None]:
+    ) -> AsyncGenerator[types.Assertion]:
         while True:
             page = await self.query(subject, predicate, **options)
             if gaps:
@@ -218,7 +216,7 @@ class Reads:
         lens: str | None = None,
         after: str | None = None,
         **options: Unpack[Read],
-    ) -> AsyncGenerator[types.FindResponse, None]:
+    ) -> AsyncGenerator[types.FindResponse]:
         """Yield every page of `find`, as `rows` reads those of a table.
 
         A page that says `truncated` may lack matches.
@@ -295,7 +293,7 @@ class Reads:
         ids: bool = False,
         after: str | None = None,
         **options: Unpack[Read],
-    ) -> AsyncGenerator[types.TableRow, None]:
+    ) -> AsyncGenerator[types.TableRow]:
         """Yield the rows of `table`, which it reads in pages of `limit` rows.
 
         All further rows of a sorted table come at once. The loop may take its time and write, and
@@ -583,7 +581,7 @@ class Reads:
         cluster_id: str | None = None,
         events: Literal["all"] | None = None,
         **filters: Unpack[Filters],
-    ) -> AsyncGenerator[types.Event, None]:
+    ) -> AsyncGenerator[types.Event]:
         """Yield changes after a log position, since a time, or from the first iteration on.
 
         Filters select only claims and decisions. To keep a copy, pass `events="all"`, which adds
@@ -599,7 +597,7 @@ class Reads:
 
     def watch_answer(
         self, subject: str, predicate: str, lens: str = "default", **filters: Unpack[Filters]
-    ) -> AsyncGenerator[types.ResolutionChange, None]:
+    ) -> AsyncGenerator[types.ResolutionChange]:
         """Yield the current answer, and then each one with other values or another verdict."""
         query = {"subject": subject, "predicate": predicate, "lens": lens, **filters}
         return _watch.without_repeats(_watch.follow(self._cluster, query))
@@ -653,7 +651,7 @@ class Reads:
             await self._cluster.send(call, lambda node, reply: save(node, reply, partial))
             partial.replace(path)
 
-    async def _get(
+    async def _get[T](
         self, _answer: type[T], path: str, options: Mapping[str, object], /, **query: object
     ) -> T:
         return cast(T, await self._cluster.read(path, **options, **query))

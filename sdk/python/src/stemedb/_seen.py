@@ -15,7 +15,7 @@ class Place(NamedTuple):
     log_index: int
 
     @classmethod
-    def of(cls, reply: Reply) -> "Place":
+    def of(cls, reply: Reply) -> Place:
         return cls(reply.headers.get(CLUSTER_HEADER, ""), header_number(reply, "X-Stemedb-Index"))
 
 

@@ -19,7 +19,7 @@ _SILENCE = 45  # seconds; a node sends a comment every 15
 
 async def follow(
     cluster: Cluster, parameters: Mapping[str, object], cluster_id: str | None = None
-) -> AsyncGenerator[Any, None]:
+) -> AsyncGenerator[Any]:
     """Yield the data of each event, until an error comes that retrying would not resolve."""
     query = dict(parameters)
     call = Call("GET", "/v1/watch", query)
@@ -85,8 +85,8 @@ async def _now(cluster: Cluster, subject: object) -> Place:
 
 
 async def without_repeats(
-    changes: AsyncGenerator[ResolutionChange, None],
-) -> AsyncGenerator[ResolutionChange, None]:
+    changes: AsyncGenerator[ResolutionChange],
+) -> AsyncGenerator[ResolutionChange]:
     """Each connection starts with the current answer; pass that on only if it is news."""
     last: Outcome | None = None
     async with aclosing(changes):
@@ -122,7 +122,7 @@ def _same_answer(a: Outcome, b: Outcome) -> bool:
     return a["status"] == b["status"] and same_winner and same_decision
 
 
-async def _events(chunks: AsyncIterator[bytes]) -> AsyncGenerator[dict[str, str], None]:
+async def _events(chunks: AsyncIterator[bytes]) -> AsyncGenerator[dict[str, str]]:
     event: dict[str, str] = {}
     rest = bytearray()
     async for chunk in chunks:

@@ -45,7 +45,7 @@ class Window:
             return max(len(self._waiting) + 1 - self._room(), 0)
 
     @asynccontextmanager
-    async def attempt(self, io: IO, node: str, patience: float) -> AsyncGenerator[None, None]:
+    async def attempt(self, io: IO, node: str, patience: float) -> AsyncGenerator[None]:
         """Wait for room. If that takes longer than `patience`, the attempt counts as refused."""
         admitted: Future[None] = Future()
         with self._lock:

@@ -5,12 +5,11 @@ accept. Only what OpenSSL rejects reaches the arithmetic below, which never hand
 """
 
 import hashlib
-from typing import TypeAlias
 
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
-_Point: TypeAlias = tuple[int, int, int]  # projective: x = X/Z, y = Y/Z
+type _Point = tuple[int, int, int]  # projective: x = X/Z, y = Y/Z
 
 _PRIME = (1 << 255) - 19
 _ORDER = (1 << 252) + 27742317777372353535851937790883648493

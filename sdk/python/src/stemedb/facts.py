@@ -80,8 +80,8 @@ class Fact:
     scope: str = field(default="", repr=False)  # the prefix that was taken off the subject
     preferred: str = ""  # the source that gave the answer because a standing rule prefers it
     # For a passage: the answers to the claims from it, each with current, disputed or outdated
-    drawn: list[tuple[str, "Fact"]] = field(default_factory=list)
-    reply: list["Fact"] = field(default_factory=list)  # the next speaker's, if the passage asks
+    drawn: list[tuple[str, Fact]] = field(default_factory=list)
+    reply: list[Fact] = field(default_factory=list)  # the next speaker's, if the passage asks
 
     @property
     def passage(self) -> bool:

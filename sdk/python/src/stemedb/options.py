@@ -4,9 +4,9 @@ import os
 import ssl
 from collections.abc import Sequence
 from datetime import date, datetime
-from typing import Literal, TypeAlias, TypedDict
+from typing import Literal, TypedDict
 
-Time: TypeAlias = int | str | datetime  # unix seconds, RFC 3339, or a datetime (UTC if naive)
+type Time = int | str | datetime  # unix seconds, RFC 3339, or a datetime (UTC if naive)
 
 
 class Connection(TypedDict, total=False):

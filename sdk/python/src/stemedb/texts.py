@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import datetime
 from time import localtime
-from typing import TypeAlias, cast
+from typing import cast
 
 from . import _normalize, types
 from ._extraction import _Extraction
@@ -37,7 +37,7 @@ __all__ = [
 ]
 
 #: A text, or chat messages in the form of any library that docs/reference/memory.md lists.
-Text: TypeAlias = str | Iterable[object]
+type Text = str | Iterable[object]
 
 
 @dataclass

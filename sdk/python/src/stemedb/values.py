@@ -20,7 +20,8 @@ class Reference:
         return self.name
 
 
-Value: TypeAlias = str | float | bool | Reference
+# Not a `type` statement, which isinstance() refuses.
+Value: TypeAlias = str | float | bool | Reference  # noqa: UP040
 
 
 def object_of(value: object) -> dict[str, Any]:

@@ -5,7 +5,7 @@ import time
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from datetime import date
 from itertools import islice
-from typing import Any, NotRequired, TypeAlias, TypedDict, Unpack
+from typing import Any, NotRequired, TypedDict, Unpack
 
 from . import _batch, _condition, _normalize
 from ._cluster import Cluster
@@ -18,7 +18,7 @@ from .values import Value
 
 _MAX_SOURCE_BYTES = 2048
 
-_Values: TypeAlias = Value | date | Collection[Value | date]
+type _Values = Value | date | Collection[Value | date]
 
 
 class SetOptions(TypedDict, total=False):
