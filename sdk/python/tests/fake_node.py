@@ -50,6 +50,9 @@ class FakeNodes(ExitStack):
                 with suppress(ConnectionError):  # the client may have given up
                     _respond(self, next(answers, problem(400, "end_of_script")))
 
+            def do_HEAD(self) -> None:
+                self.do_GET()
+
             def do_POST(self) -> None:
                 self.do_GET()
 

@@ -14,6 +14,7 @@ import httpx2
 import pytest
 from huggingface_hub import hf_hub_download
 
+from fake_node import Answer, FakeNodes
 from nodes import ROOT, STEMEDB, cluster, wait_for
 from stemedb import FolderWarning, Memory, StemeDBError
 from stemedb._model_process import DEFAULT_MODEL, running_model
@@ -126,3 +127,20 @@ def test_what_cannot_work_is_refused(folder: Path, tmp_path: Path) -> None:
         patch.syspath_prepend(tmp_path)
         with pytest.raises(StemeDBError, match=r"extra \[meaning\]"):
             Memory(path=folder, meaning=True)
+
+
+@pytest.mark.parametrize("setting", ["HF_HUB_ETAG_TIMEOUT", "HF_HUB_DOWNLOAD_TIMEOUT"])
+def test_a_download_may_have_a_timeout_of_years(
+    setting: str, folder: Path, fake: FakeNodes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    found = Answer("{}", headers={"X-Repo-Commit": "a" * 40, "ETag": "b" * 40})
+    (hub,) = fake.play(found, found)
+    monkeypatch.setenv("HF_ENDPOINT", hub)
+    monkeypatch.setenv("HF_HOME", str(folder.parent / "hub"))
+    monkeypatch.setenv("HF_HUB_CACHE", str(folder.parent / "hub"))
+    monkeypatch.setenv(setting, "1500000000")
+    with pytest.raises(StemeDBError, match="cannot load the model"):
+        Memory(path=folder, meaning="some/model")
+    assert [request.path for request in fake.requests] == [
+        "/some/model/resolve/main/tokenizer.json"
+    ] * 2
