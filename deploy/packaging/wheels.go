@@ -24,12 +24,12 @@ import (
 const programsWheel = "stemedb-bin"
 
 // wheelPlatforms are the platform tags. The programs are static, so they run with any C library,
-// and Go needs macOS 12.
+// and Go needs macOS 13.
 var wheelPlatforms = map[platform]string{
 	{"linux", "amd64"}:  "manylinux_2_17_x86_64.musllinux_1_1_x86_64",
 	{"linux", "arm64"}:  "manylinux_2_17_aarch64.musllinux_1_1_aarch64",
-	{"darwin", "amd64"}: "macosx_12_0_x86_64",
-	{"darwin", "arm64"}: "macosx_12_0_arm64",
+	{"darwin", "amd64"}: "macosx_13_0_x86_64",
+	{"darwin", "arm64"}: "macosx_13_0_arm64",
 }
 
 var (
