@@ -63,7 +63,7 @@ func TestEachPlatformGetsItsOwnPrograms(t *testing.T) {
 			t.Errorf("the tarball for %s has the programs %s", p, listed)
 		}
 	}
-	for _, installer := range []string{"npm install --no-audit", "npx --yes pnpm@10.18.0 add", "npx --yes yarn@1.22.22 add"} {
+	for _, installer := range []string{"npm install --no-audit", "npx --yes pnpm@12.31.0 add", "npx --yes yarn@1.22.22 add"} {
 		inParallel(t, installer, func(t *testing.T) {
 			const open = `import { Memory } from "stemedb"; await new Memory({ path: "memory" }).recall("x").catch((e) => console.log(e.message))`
 			script := `echo {} > package.json; YARN_REGISTRY=$(npm config get registry) ` + installer + ` "$0"
