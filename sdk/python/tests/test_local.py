@@ -73,13 +73,15 @@ def test_memories_share_a_node_that_stops_with_the_last(folder: Path) -> None:
     assert not runs(folder)
 
 
-@pytest.mark.parametrize("method", ["fork", "spawn"])
+@pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning")
+@pytest.mark.parametrize("method", ["fork", "forkserver", "spawn"])
 def test_workers_join_the_node(folder: Path, method: str) -> None:
     with Memory(path=folder) as memory, multiprocessing.get_context(method).Pool(2) as pool:
         assert pool.starmap(state, [(memory, n) for n in range(3)]) == ["created"] * 3
         assert copy.deepcopy(memory).forget("Kiln", "probe 2") == 1
 
 
+@pytest.mark.filterwarnings("ignore:.*use of fork:DeprecationWarning")
 def test_a_forked_child_keeps_the_node_after_its_parent_has_left(folder: Path) -> None:
     fork = multiprocessing.get_context("fork")
     memory, joined, left = Memory(path=folder), fork.Event(), fork.Event()
