@@ -133,9 +133,9 @@ test-system: ## Run the other Go tests: mixed versions, other servers, fault inj
 test-random: ## Run the property tests and a fault injection test with a new seed, which it prints: SEED= CHECKS=100
 	scripts/test-random.sh '$(SEED)' '$(CHECKS)'
 
-test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi test-sdk-writers ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
+test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi test-sdk-writers ## Lint, type-check and test the SDKs against real nodes; needs Python 3.14+ and Node 26+
 
-test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the TypeScript SDK, and drive the console against three nodes; needs Node 20+ and Chromium
+test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the TypeScript SDK, and drive the console against three nodes; needs Node 26+ and Chromium
 	$(NPM) run bundle -- --check
 	$(NPM) run types -- --check
 	$(NPM) run lint
@@ -146,7 +146,7 @@ test-console-programs: build $(NODE_MODULES) ## Drive the console in Firefox and
 	scripts/debian-programs.sh
 	$(NPM) run test:other-programs
 
-test-dashboards: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Check the text and colour of the panels, with tools that make test-system then uses too; needs Node 20+ and Debian's apt-get
+test-dashboards: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Check the text and colour of the panels, with tools that make test-system then uses too; needs Node 26+ and Debian's apt-get
 	npm --prefix $(DISPLAY_DIR) run lint
 	scripts/debian-programs.sh
 	$(GO) test -count=1 -vet=off ./tests/dashboards/...
@@ -277,7 +277,7 @@ fmt: .cache/golangci-lint ## Format the code, and move steps that are hidden in 
 docs: ## Check the documentation: links, settings, targets, and the examples by running them
 	$(GO) test -vet=off -timeout 30m ./tests/docs ./tests/tutorials ./tests/operations
 
-site: $(SITE_TOOLS) ## Build the manual as a searchable website in .cache/site/html; needs Python 3.11+
+site: $(SITE_TOOLS) ## Build the manual as a searchable website in .cache/site/html; needs Python 3.14+
 	$(SITE_TOOLS)/bin/python docs/site/build.py .cache/site
 	@echo 'To read it, run: python3 -m http.server --bind 127.0.0.1 --directory .cache/site/html'
 

@@ -25,6 +25,11 @@ updates:
       - {dependency-name: "@types/node", update-types: ["version-update:semver-major"]}
       # This has the version of the Grafana in docker-compose.yml, and is updated with it.
       - {dependency-name: "@grafana/data"}
+      # openapi-typescript needs TypeScript 5, and ai-6 is there to test version 6.
+      - {dependency-name: typescript, update-types: ["version-update:semver-major"]}
+      - {dependency-name: ai-6, update-types: ["version-update:semver-major"]}
+      # Later versions cannot drive Debian's Firefox.
+      - {dependency-name: playwright-core, versions: [">= 1.65.0"]}
 
   - package-ecosystem: pip
     directories: [/docs/site, /sdk/python]

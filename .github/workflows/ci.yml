@@ -41,14 +41,16 @@ jobs:
         env:
           CI_ARGUMENTS: ${{ inputs.all && '--all' || '' }}
         run: |
+          docker build --tag ci - <<EOF
+          FROM python:$(cat .python-version)-bookworm
+          COPY --from=node:26-bookworm /usr/local /usr/local
+          EOF
           docker run --rm --init --privileged --cgroupns host \
             --volume /dev:/dev --volume /tmp --volume /var/tmp \
             --volume "$(go env GOROOT):/usr/local/go:ro" \
             --volume "$GITHUB_WORKSPACE:/src" --workdir /src \
             --env DEBIAN_FRONTEND=noninteractive --env CI_ARGUMENTS \
-            node:20-bookworm bash -euc '
-              apt-get update -qq
-              apt-get install -y -qq python3-venv
+            ci bash -euc '
               git config --global --add safe.directory /src
               PATH=/usr/local/go/bin:$PATH exec .ci/run $CI_ARGUMENTS
             '

@@ -12,7 +12,7 @@ permissions:
 
 jobs:
   release:
-    runs-on: ubuntu-24.04 # which has Node and gh
+    runs-on: ubuntu-24.04 # which has Docker and gh
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -22,7 +22,11 @@ jobs:
         with:
           go-version-file: scripts/go-version
           cache: false # a release takes nothing from other runs
-      - run: make dist VERSION="${GITHUB_REF_NAME#v}"
+      - name: Build the release, with a newer Node than the runner has
+        run: |
+          docker run --rm --user "$(id -u):$(id -g)" --env HOME=/tmp --env GITHUB_REF_NAME \
+            --volume "$(go env GOROOT):/usr/local/go:ro" --volume "$GITHUB_WORKSPACE:/src" --workdir /src \
+            node:26-bookworm bash -euc 'PATH=/usr/local/go/bin:$PATH make dist VERSION="${GITHUB_REF_NAME#v}"'
       - name: Publish the release
         env:
           GH_TOKEN: ${{ github.token }}
