@@ -17,6 +17,9 @@ import (
 const (
 	// widestWindow is how many requests a client sends to one node at once.
 	widestWindow = 256
+	// narrowestAfterSilence is how far requests that time out can narrow a window. The cause may be the caller's deadline,
+	// or one slow read.
+	narrowestAfterSilence = 8
 	// A narrowed window widens by one for every ten requests that are served. It also widens by one each second, so
 	// that neither a slow request nor a window of zero holds the others back for long.
 	widthPerServed = 0.1
@@ -28,7 +31,7 @@ const (
 )
 
 // window limits the requests that a client has under way at one node. It narrows while the node refuses them as
-// overloaded, so that the excess waits here, where it costs the node nothing.
+// overloaded, or is too busy even for that, so that the excess waits here, where it costs the node nothing.
 //
 // Calls go in their order, so that none starves. Once they run out of time, the newest go first. The oldest would
 // hang up before their answers came, and each would cost the node a new connection. But a call that outlasts a
@@ -114,12 +117,21 @@ func (w *window) leave(err error, waited bool) {
 	case wasServed(err):
 		w.narrowed = max(w.narrowed-widthPerServed, 0)
 	case refused && isNodeOverloaded(refusal):
-		toThoseUnderWay := float64(widestWindow - max(w.busy, 1))
-		w.narrowed = min(max(w.narrowed+1, toThoseUnderWay), widestWindow)
-	case !refused && waited:
+		w.narrow(0)
+	case hung(err):
+		w.narrow(narrowestAfterSilence)
+	}
+
+	if err != nil && !refused && waited {
 		w.newestFirstUntil = time.Now().Add(newestFirstTime)
 	}
 	w.admit()
+}
+
+// narrow leaves room only for the requests that are under way, and for one fewer than before, but stops at the width least.
+func (w *window) narrow(least float64) {
+	toThoseUnderWay := float64(widestWindow - max(w.busy, 1))
+	w.narrowed = max(w.narrowed, min(max(w.narrowed+1, toThoseUnderWay), widestWindow-least))
 }
 
 // admit lets as many waiting calls go as there is room for. The caller holds mu.

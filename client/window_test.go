@@ -110,6 +110,20 @@ func TestOnlyTheOverloadOfANodeNarrowsItsWindow(t *testing.T) {
 	}
 }
 
+func TestANodeThatIsTooBusyToRefuseGetsFewRequests(t *testing.T) {
+	on(t, func(t *testing.T, w *network, c *Client) {
+		w.serve("a", soundAfter(100*time.Millisecond))
+		c = clientOfA(t, c)
+		inParallel(widestWindow, 1, queryWithin(t, c, 50*time.Millisecond))
+
+		began := time.Now()
+		failed := inParallel(narrowestAfterSilence+4, 1, queryWithin(t, c, time.Minute))
+		if took := time.Since(began); failed > 0 || took != 200*time.Millisecond {
+			t.Errorf("%d calls failed, and all took %s, want two rounds", failed, took)
+		}
+	})
+}
+
 func TestABulkLoadGetsOnBesideAFloodOfItsOwnClient(t *testing.T) {
 	on(t, func(t *testing.T, w *network, c *Client) {
 		w.serve("a", soundAfter(time.Second))

@@ -13,8 +13,8 @@ from typing import Any
 import httpx2
 import pytest
 
-from fake_node import OK, FakeNodes, problem
-from stemedb import APIError, AsyncClient, Client
+from fake_node import HANG, OK, FakeNodes, problem
+from stemedb import APIError, AsyncClient, Client, UnreachableError
 from stemedb._credits import RetryCredits
 from stemedb._http import Call
 from stemedb._io import Reply
@@ -188,6 +188,18 @@ def test_only_the_overload_of_a_node_narrows_its_window(
             db.health()
     assert (window.get()._width < 50) == narrows
     assert db.health()["status"] == "ok"
+
+
+def test_a_node_that_is_too_busy_to_refuse_narrows_its_window(
+    fake: FakeNodes, clock: SimpleNamespace
+) -> None:
+    db = Client(fake.play(HANG, HANG), attempts=1, timeout=0.05)
+    (window,) = db._core._cluster._windows.values()
+
+    for _ in range(2):
+        with pytest.raises(UnreachableError, match="no answer"):
+            db.health()
+        assert 8 <= window.get()._width < 50
 
 
 def test_a_lone_call_outlasts_an_overload(fake: FakeNodes, clock: SimpleNamespace) -> None:

@@ -133,6 +133,17 @@ for (const [detail, atOnce] of [
   });
 }
 
+test("a node that is too busy even to refuse gets eight requests at once", async (t) => {
+  const nodes = [hanging];
+  const simulation = simulate(t, nodes, { attempts: 1 });
+  assert.deepEqual(await burst(simulation, 50), ["unreachable"]);
+
+  nodes[0] = withCapacity(10, ok);
+  assert.deepEqual(await burst(simulation, 10), ["ok"]);
+  const sent = simulation.requests.slice(50);
+  assert.equal(sent.filter(({ atMs }) => atMs === sent[0]?.atMs).length, 8);
+});
+
 test("a watch warns while its node hangs", async (t) => {
   const warnings: string[] = [];
   const { db, finish } = simulate(t, [hanging], { onWarning: (message) => warnings.push(message) });

@@ -7,10 +7,15 @@ from collections.abc import AsyncGenerator
 from concurrent.futures import Future
 from contextlib import asynccontextmanager
 
+import httpx2
+
 from ._io import IO
 from ._route import MAX_REQUESTS
 from .errors import APIError
 
+# How far requests that time out can narrow a window. The cause may be the caller's timeout, or one
+# slow read.
+_NARROWEST_AFTER_SILENCE = 8
 # A narrowed window widens by one for every ten requests that are served. It also widens by one each
 # second, so that neither a slow request nor a window of zero holds the others back for long.
 _WIDTH_PER_SERVED = 0.1
@@ -81,6 +86,9 @@ class Window:
             else:
                 self._last_to_give_up = max(self._last_to_give_up, self._waiting.pop(admitted))
 
+            if error and isinstance(error.__cause__, httpx2.TimeoutException):
+                self._narrow(_NARROWEST_AFTER_SILENCE)  # the node may be too busy even to refuse
+
             if answered:
                 self._learn(error)
             elif waited:
@@ -91,7 +99,11 @@ class Window:
         if not isinstance(error, APIError) or (error.status < 500 and error.status != 429):
             self._width = min(self._width + _WIDTH_PER_SERVED, MAX_REQUESTS)
         elif _is_node_overloaded(error):
-            self._width = max(min(self._width - 1, max(self._busy, 1)), 0)
+            self._narrow(0)
+
+    def _narrow(self, least: float) -> None:
+        """Leave room only for the requests under way, and for one fewer than before."""
+        self._width = min(self._width, max(min(self._width - 1, max(self._busy, 1)), least))
 
     def _admit(self) -> None:
         self._widen_with_time()

@@ -47,6 +47,7 @@ export class Endpoints {
 
   hung(url: string): void {
     this.#hungUntil.set(url, performance.now() + AVOID_MS);
+    this.window(url).silent();
     this.leave(url);
   }
 

@@ -3,6 +3,8 @@ import { ApiError } from "../errors.js";
 import { wasServed } from "./credits.js";
 
 const WIDEST = 256;
+/** How far requests that time out can narrow a window. The cause may be the caller's deadline, or one slow read. */
+const NARROWEST_AFTER_SILENCE = 8;
 /**
  * A narrowed window widens by one for every ten requests that are served. It also widens by one each second, so that
  * neither a slow request nor a window of zero holds the others back for long.
@@ -53,13 +55,24 @@ export class RequestWindow {
       return answer;
     } catch (error) {
       this.#widen(wasServed(error) ? WIDTH_PER_SERVED : 0);
-      if (isNodeOverloaded(error)) this.#width = Math.max(Math.min(this.#width - 1, Math.max(this.#busy - 1, 1)), 0);
+      if (isNodeOverloaded(error)) this.#narrow(0);
       if (waits && !(error instanceof ApiError)) this.#newestFirstUntil = performance.now() + NEWEST_FIRST_MS;
       throw error;
     } finally {
       this.#busy--;
       this.#admit();
     }
+  }
+
+  /** Notes that an attempt is timing out, as it does if the node is too busy even to refuse it. */
+  silent(): void {
+    this.#widen(0);
+    this.#narrow(NARROWEST_AFTER_SILENCE);
+  }
+
+  /** Leaves room only for the other requests under way, and for one fewer than before, but stops at `least`. */
+  #narrow(least: number): void {
+    this.#width = Math.min(this.#width, Math.max(Math.min(this.#width - 1, Math.max(this.#busy - 1, 1)), least));
   }
 
   #wait(patienceMs: number, signal: AbortSignal): Promise<void> {
