@@ -17,8 +17,8 @@ import (
 const (
 	// widestWindow is how many requests a client sends to one node at once.
 	widestWindow = 256
-	// narrowestAfterSilence is how far requests that time out can narrow a window. The cause may be the caller's deadline,
-	// or one slow read.
+	// narrowestAfterSilence is how far requests that time out can narrow a window. With fewer under way, the cause
+	// is not this client's load, but its deadline or a slow read.
 	narrowestAfterSilence = 8
 	// A narrowed window widens by one for every ten requests that are served. It also widens by one each second, so
 	// that neither a slow request nor a window of zero holds the others back for long.
@@ -118,7 +118,7 @@ func (w *window) leave(err error, waited bool) {
 		w.narrowed = max(w.narrowed-widthPerServed, 0)
 	case refused && isNodeOverloaded(refusal):
 		w.narrow(0)
-	case hung(err):
+	case hung(err) && w.busy >= narrowestAfterSilence:
 		w.narrow(narrowestAfterSilence)
 	}
 

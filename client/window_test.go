@@ -110,18 +110,21 @@ func TestOnlyTheOverloadOfANodeNarrowsItsWindow(t *testing.T) {
 	}
 }
 
-func TestANodeThatIsTooBusyToRefuseGetsFewRequests(t *testing.T) {
-	on(t, func(t *testing.T, w *network, c *Client) {
-		w.serve("a", soundAfter(100*time.Millisecond))
-		c = clientOfA(t, c)
-		inParallel(widestWindow, 1, queryWithin(t, c, 50*time.Millisecond))
+func TestOnlyManyTimeoutsAtOnceNarrowAWindow(t *testing.T) {
+	const round = 100 * time.Millisecond
+	for timeouts, want := range map[int]time.Duration{1: round, widestWindow: 2 * round} {
+		on(t, func(t *testing.T, w *network, c *Client) {
+			w.serve("a", soundAfter(round))
+			c = clientOfA(t, c)
+			inParallel(timeouts, 1, queryWithin(t, c, round/2))
 
-		began := time.Now()
-		failed := inParallel(narrowestAfterSilence+4, 1, queryWithin(t, c, time.Minute))
-		if took := time.Since(began); failed > 0 || took != 200*time.Millisecond {
-			t.Errorf("%d calls failed, and all took %s, want two rounds", failed, took)
-		}
-	})
+			began := time.Now()
+			failed := inParallel(narrowestAfterSilence+4, 1, queryWithin(t, c, time.Minute))
+			if took := time.Since(began); failed > 0 || took != want {
+				t.Errorf("after %d timeouts, %d calls failed, and all took %s, want %s", timeouts, failed, took, want)
+			}
+		})
+	}
 }
 
 func TestABulkLoadGetsOnBesideAFloodOfItsOwnClient(t *testing.T) {

@@ -13,11 +13,12 @@ from typing import Any
 import httpx2
 import pytest
 
-from fake_node import HANG, OK, FakeNodes, problem
+from fake_node import OK, FakeNodes, problem
 from stemedb import APIError, AsyncClient, Client, UnreachableError
 from stemedb._credits import RetryCredits
 from stemedb._http import Call
 from stemedb._io import Reply
+from stemedb._window import Window
 
 OVERLOADED = problem(503, "overloaded", 1)
 NODES = [f"http://127.0.0.1:{port}" for port in (1, 2, 3)]  # which are never dialled
@@ -190,16 +191,25 @@ def test_only_the_overload_of_a_node_narrows_its_window(
     assert db.health()["status"] == "ok"
 
 
-def test_a_node_that_is_too_busy_to_refuse_narrows_its_window(
-    fake: FakeNodes, clock: SimpleNamespace
+@pytest.mark.parametrize(
+    ("calls", "cause", "width"),
+    [(30, httpx2.ReadTimeout, 8), (1, httpx2.ReadTimeout, 100), (30, httpx2.PoolTimeout, 100)],
+)
+def test_only_many_timeouts_at_once_narrow_a_window(
+    clock: SimpleNamespace, calls: int, cause: type[Exception], width: int
 ) -> None:
-    db = Client(fake.play(HANG, HANG), attempts=1, timeout=0.05)
-    (window,) = db._core._cluster._windows.values()
+    window, io = Window(), Client("http://127.0.0.1:1")._core._cluster.io
 
-    for _ in range(2):
-        with pytest.raises(UnreachableError, match="no answer"):
-            db.health()
-        assert 8 <= window.get()._width < 50
+    async def time_out() -> None:
+        async with window.attempt(io, "node", 1):
+            await asyncio.sleep(0)  # the others begin meanwhile
+            raise UnreachableError from cause("")
+
+    async def burst() -> None:
+        await asyncio.gather(*[time_out() for _ in range(calls)], return_exceptions=True)
+
+    asyncio.run(burst())
+    assert window._width == width
 
 
 def test_a_lone_call_outlasts_an_overload(fake: FakeNodes, clock: SimpleNamespace) -> None:

@@ -133,16 +133,21 @@ for (const [detail, atOnce] of [
   });
 }
 
-test("a node that is too busy even to refuse gets eight requests at once", async (t) => {
-  const nodes = [hanging];
-  const simulation = simulate(t, nodes, { attempts: 1 });
-  assert.deepEqual(await burst(simulation, 50), ["unreachable"]);
+for (const [timeouts, atOnce] of [
+  [1, 10],
+  [50, 8],
+] as const) {
+  test(`after ${timeouts} timeouts at once, ${atOnce} of ten calls are sent at once`, async (t) => {
+    const nodes = [hanging];
+    const simulation = simulate(t, nodes, { attempts: 1 });
+    assert.deepEqual(await burst(simulation, timeouts), ["unreachable"]);
 
-  nodes[0] = withCapacity(10, ok);
-  assert.deepEqual(await burst(simulation, 10), ["ok"]);
-  const sent = simulation.requests.slice(50);
-  assert.equal(sent.filter(({ atMs }) => atMs === sent[0]?.atMs).length, 8);
-});
+    nodes[0] = withCapacity(10, ok);
+    assert.deepEqual(await burst(simulation, 10), ["ok"]);
+    const sent = simulation.requests.slice(timeouts);
+    assert.equal(sent.filter(({ atMs }) => atMs === sent[0]?.atMs).length, atOnce);
+  });
+}
 
 test("a watch warns while its node hangs", async (t) => {
   const warnings: string[] = [];

@@ -13,8 +13,8 @@ from ._io import IO
 from ._route import MAX_REQUESTS
 from .errors import APIError
 
-# How far requests that time out can narrow a window. The cause may be the caller's timeout, or one
-# slow read.
+# How far requests that time out can narrow a window. With fewer under way, the cause is not this
+# client's load, but its timeout or a slow read.
 _NARROWEST_AFTER_SILENCE = 8
 # A narrowed window widens by one for every ten requests that are served. It also widens by one each
 # second, so that neither a slow request nor a window of zero holds the others back for long.
@@ -86,7 +86,7 @@ class Window:
             else:
                 self._last_to_give_up = max(self._last_to_give_up, self._waiting.pop(admitted))
 
-            if error and isinstance(error.__cause__, httpx2.TimeoutException):
+            if _was_silent(error) and self._busy >= _NARROWEST_AFTER_SILENCE:
                 self._narrow(_NARROWEST_AFTER_SILENCE)  # the node may be too busy even to refuse
 
             if answered:
@@ -127,6 +127,12 @@ class Window:
 def _is_node_overloaded(error: APIError) -> bool:
     """False for the refusal of a heavy read, which leaves the node room for other requests."""
     return error.code == "overloaded" and "heavy reads" not in error.problem.get("detail", "")
+
+
+def _was_silent(error: BaseException | None) -> bool:
+    """False for a wait for the pool of connections, in which the node was not asked."""
+    cause = error.__cause__ if error else None
+    return isinstance(cause, httpx2.TimeoutException) and not isinstance(cause, httpx2.PoolTimeout)
 
 
 def _not_sent(node: str) -> APIError:

@@ -47,7 +47,6 @@ export class Endpoints {
 
   hung(url: string): void {
     this.#hungUntil.set(url, performance.now() + AVOID_MS);
-    this.window(url).silent();
     this.leave(url);
   }
 

@@ -223,10 +223,9 @@ export class Transport {
     }
   }
 
-  /** Watches and slow calls need no room in the window, since the node has a limit of its own for each kind. */
   #throughWindow<T>(endpoint: string, call: Call, progress: Progress, read: Reader<T>): Promise<T> {
     const attempt = () => this.#attempt(endpoint, call, progress, read);
-    if (call.path === "/v1/watch" || isSlow(call)) return attempt();
+    if (!needsRoom(call)) return attempt();
 
     const patienceMs = this.#patienceMs({ ...call, body: undefined }, progress.deadline);
     return this.endpoints.window(endpoint).send(patienceMs, progress.signal, attempt);
@@ -271,7 +270,10 @@ export class Transport {
       return answer;
     } catch (error) {
       exchange.close();
-      if (exchange.hung || progress.signal.reason?.code === "deadline_exceeded") this.endpoints.hung(endpoint);
+      const hung = exchange.hung || progress.signal.reason?.code === "deadline_exceeded";
+      const timedOut = hung || progress.signal.reason?.name === "TimeoutError"; // as by AbortSignal.timeout()
+      if (timedOut && needsRoom(call)) this.endpoints.window(endpoint).silent();
+      if (hung) this.endpoints.hung(endpoint);
       else if (isTransient(error)) this.endpoints.leave(endpoint);
       if (!(error instanceof ApiError && exchange.headers && notUnderstood(error, exchange.headers))) throw error;
       const told = await this.#versionOf(endpoint, exchange.headers.get(NODE_HEADER), progress.signal);
@@ -377,4 +379,9 @@ function queryString(query: object = {}): string {
   }
   const text = parameters.toString();
   return text && `?${text}`;
+}
+
+/** Watches and slow calls need no room in the window, since the node has a limit of its own for each kind. */
+function needsRoom(call: Call): boolean {
+  return call.path !== "/v1/watch" && !isSlow(call);
 }

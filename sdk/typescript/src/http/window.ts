@@ -3,7 +3,10 @@ import { ApiError } from "../errors.js";
 import { wasServed } from "./credits.js";
 
 const WIDEST = 256;
-/** How far requests that time out can narrow a window. The cause may be the caller's deadline, or one slow read. */
+/**
+ * How far requests that time out can narrow a window. With fewer under way, the cause is not this client's load, but its
+ * deadline or a slow read.
+ */
 const NARROWEST_AFTER_SILENCE = 8;
 /**
  * A narrowed window widens by one for every ten requests that are served. It also widens by one each second, so that
@@ -67,7 +70,7 @@ export class RequestWindow {
   /** Notes that an attempt is timing out, as it does if the node is too busy even to refuse it. */
   silent(): void {
     this.#widen(0);
-    this.#narrow(NARROWEST_AFTER_SILENCE);
+    if (this.#busy > NARROWEST_AFTER_SILENCE) this.#narrow(NARROWEST_AFTER_SILENCE);
   }
 
   /** Leaves room only for the other requests under way, and for one fewer than before, but stops at `least`. */
