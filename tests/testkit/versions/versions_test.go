@@ -72,6 +72,15 @@ func TestTheManualListsTheVersions(t *testing.T) {
 	}
 }
 
+// The workflow builds that release with an older Go, so it cannot use Release.Build.
+func TestTheNightlyWorkflowBuildsThePreviousRelease(t *testing.T) {
+	for _, got := range find(t, ".github/workflows/nightly.yml", `git archive \S+ (\w+)`) {
+		if !strings.HasPrefix(Previous.commit, got) {
+			t.Errorf("nightly.yml builds the commit %s, want %.8s of version %s", got, Previous.commit, Previous.Name)
+		}
+	}
+}
+
 // A floor above the previous version's format would rule out a rolling upgrade from it.
 func TestTheFloorIsTheFormatOfAReleasedVersion(t *testing.T) {
 	if !slices.ContainsFunc(olderReleases(), func(r Release) bool { return r.CommandFormat == int(floor.Format) }) {
