@@ -1,3 +1,4 @@
+import gc
 import os
 import secrets
 from collections.abc import Iterator
@@ -18,6 +19,16 @@ def _own_environment(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]
                 patch.delenv(name)
         patch.setenv("STEMEDB_KEYRING", str(tmp_path_factory.mktemp("keys")))
         yield
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _short_collections() -> None:
+    """Keep the garbage of earlier modules, and the libraries' objects, out of later collections.
+
+    Going through them, and ending forgotten nodes, can stall a request beyond its time limit.
+    """
+    gc.collect()
+    gc.freeze()
 
 
 @pytest.fixture(scope="session")

@@ -43,11 +43,11 @@ def test_failover_stays_with_the_good_node(fake: FakeNodes, fault: Answer, block
     urls = fake.play(fault, OK, OK, nodes=5)
 
     async def ask_twice() -> None:
-        async with AsyncClient(urls, timeout=6) as db:
+        async with AsyncClient(urls) as db:
             assert await db.health() == await db.health()
 
     if blocking:
-        with Client(urls, timeout=6) as db:
+        with Client(urls) as db:
             assert db.health() == db.health()
     else:
         asyncio.run(ask_twice())
