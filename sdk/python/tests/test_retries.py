@@ -8,6 +8,7 @@ from itertools import islice
 from pathlib import Path
 from types import SimpleNamespace
 
+import httpx2
 import pytest
 from opentelemetry import trace
 
@@ -53,6 +54,22 @@ def test_failover_stays_with_the_good_node(fake: FakeNodes, fault: Answer, block
         asyncio.run(ask_twice())
     first, second, third = (request.node for request in fake.requests)
     assert first != second == third
+
+
+@pytest.mark.parametrize(("nodes", "share"), [(3, 3), (5, 2)])
+def test_a_node_gets_only_its_share_of_the_timeout(
+    fake: FakeNodes, nodes: int, share: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    limits: list[float] = []
+
+    def hang(_: object, request: httpx2.Request, *__: object) -> None:
+        limits.append(request.extensions["timeout"]["read"])
+        raise httpx2.ReadTimeout("")
+
+    monkeypatch.setattr("stemedb._io.BlockingIO.send", hang)
+    with pytest.raises(UnreachableError):
+        Client(fake.play(nodes=nodes), timeout=6, attempts=2).health()
+    assert limits[0] <= share
 
 
 def test_pauses_grow_until_the_attempts_run_out(fake: FakeNodes, pauses: list[float]) -> None:
