@@ -20,6 +20,9 @@ const (
 	// narrowestAfterSilence is how far requests that time out can narrow a window. With fewer under way, the cause
 	// is not this client's load, but its deadline or a slow read.
 	narrowestAfterSilence = 8
+	// manyTimeouts is how many requests must time out within a second to narrow a window. Busy clients of healthy
+	// nodes have a few too.
+	manyTimeouts = 8
 	// A narrowed window widens by one for every ten requests that are served. It also widens by one each second, so
 	// that neither a slow request nor a window of zero holds the others back for long.
 	widthPerServed = 0.1
@@ -45,6 +48,8 @@ type window struct {
 	newestFirstUntil time.Time
 	// lastToGiveUp is the latest arrival of a waiter that has run out of time.
 	lastToGiveUp time.Time
+	timeouts     int // in the second from countedFrom on
+	countedFrom  time.Time
 }
 
 type waiter struct {
@@ -118,14 +123,26 @@ func (w *window) leave(err error, waited bool) {
 		w.narrowed = max(w.narrowed-widthPerServed, 0)
 	case refused && isNodeOverloaded(refusal):
 		w.narrow(0)
-	case hung(err) && w.busy >= narrowestAfterSilence:
-		w.narrow(narrowestAfterSilence)
+	case hung(err):
+		w.noteTimeout()
 	}
 
 	if err != nil && !refused && waited {
 		w.newestFirstUntil = time.Now().Add(newestFirstTime)
 	}
 	w.admit()
+}
+
+// noteTimeout narrows the window if the node seems too busy even to refuse requests.
+func (w *window) noteTimeout() {
+	if time.Since(w.countedFrom) > time.Second {
+		w.timeouts, w.countedFrom = 0, time.Now()
+	}
+
+	w.timeouts++
+	if w.timeouts >= manyTimeouts && w.busy >= narrowestAfterSilence {
+		w.narrow(narrowestAfterSilence)
+	}
 }
 
 // narrow leaves room only for the requests that are under way, and for one fewer than before, but stops at the width least.

@@ -127,6 +127,25 @@ func TestOnlyManyTimeoutsAtOnceNarrowAWindow(t *testing.T) {
 	}
 }
 
+func TestOccasionalTimeoutsLeaveABusyClientItsWindow(t *testing.T) {
+	const round, steady = 10 * time.Second, 20
+	on(t, func(t *testing.T, w *network, c *Client) {
+		w.serve("a", soundAfter(round))
+		c = clientOfA(t, c)
+
+		var busy sync.WaitGroup
+		busy.Go(func() { inParallel(steady, 1, queryWithin(t, c, time.Minute)) })
+		inParallel(1, 2*manyTimeouts, queryWithin(t, c, time.Second/4))
+
+		began := time.Now()
+		failed := inParallel(widestWindow-steady, 1, queryWithin(t, c, time.Minute))
+		if took := time.Since(began); failed > 0 || took != round {
+			t.Errorf("%d calls failed, and all took %s, want one round", failed, took)
+		}
+		busy.Wait()
+	})
+}
+
 func TestABulkLoadGetsOnBesideAFloodOfItsOwnClient(t *testing.T) {
 	on(t, func(t *testing.T, w *network, c *Client) {
 		w.serve("a", soundAfter(time.Second))

@@ -5,7 +5,7 @@ import pickle
 import random
 import time
 from collections.abc import AsyncGenerator, AsyncIterator
-from contextlib import asynccontextmanager, suppress
+from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from selectors import DefaultSelector
 from types import SimpleNamespace
 from typing import Any
@@ -210,6 +210,24 @@ def test_only_many_timeouts_at_once_narrow_a_window(
 
     asyncio.run(burst())
     assert window._width == width
+
+
+def test_occasional_timeouts_leave_a_busy_client_its_window(clock: SimpleNamespace) -> None:
+    window, io = Window(), Client("http://127.0.0.1:1")._core._cluster.io
+
+    async def time_out_beside_others() -> None:
+        async with AsyncExitStack() as under_way:
+            for _ in range(20):
+                await under_way.enter_async_context(window.attempt(io, "node", 1))
+
+            for _ in range(16):
+                clock.now += 0.25
+                with pytest.raises(UnreachableError):
+                    async with window.attempt(io, "node", 1):
+                        raise UnreachableError from httpx2.ReadTimeout("")
+                assert window._width == 100
+
+    asyncio.run(time_out_beside_others())
 
 
 def test_a_lone_call_outlasts_an_overload(fake: FakeNodes, clock: SimpleNamespace) -> None:

@@ -149,6 +149,20 @@ for (const [timeouts, atOnce] of [
   });
 }
 
+test("occasional timeouts leave a busy client its window", async (t) => {
+  const slow: Node = (signal) =>
+    Promise.race([hanging(signal), new Promise<Response>((resolve) => setTimeout(() => resolve(ok(signal)), 10_000))]);
+  const simulation = simulate(t, [slow], { attempts: 1, timeoutMs: 60_000 });
+  const steady = Promise.all(Array.from({ length: 20 }, () => simulation.db.query()));
+  for (let n = 0; n < 16; n++) {
+    await assert.rejects(simulation.finish(simulation.db.query({}, { timeoutMs: 250 })));
+  }
+
+  assert.deepEqual(await burst(simulation, 200), ["ok"]);
+  assert.equal(new Set(simulation.requests.slice(36).map(({ atMs }) => atMs)).size, 1);
+  await steady;
+});
+
 test("a watch warns while its node hangs", async (t) => {
   const warnings: string[] = [];
   const { db, finish } = simulate(t, [hanging], { onWarning: (message) => warnings.push(message) });

@@ -16,6 +16,9 @@ from .errors import APIError
 # How far requests that time out can narrow a window. With fewer under way, the cause is not this
 # client's load, but its timeout or a slow read.
 _NARROWEST_AFTER_SILENCE = 8
+# So many requests must time out within a second to narrow a window. Busy clients of healthy nodes
+# have a few too.
+_MANY_TIMEOUTS = 8
 # A narrowed window widens by one for every ten requests that are served. It also widens by one each
 # second, so that neither a slow request nor a window of zero holds the others back for long.
 _WIDTH_PER_SERVED = 0.1
@@ -42,6 +45,8 @@ class Window:
         self._waiting: OrderedDict[Future[None], float] = OrderedDict()  # with their arrivals
         self._last_to_give_up = float("-inf")  # the latest arrival of a call that ran out of time
         self._newest_first_until = float("-inf")
+        self._timeouts = 0  # in the second from _counted_from on
+        self._counted_from = float("-inf")
 
     def backlog(self) -> int:
         """How many requests must end before a new call can go."""
@@ -86,8 +91,8 @@ class Window:
             else:
                 self._last_to_give_up = max(self._last_to_give_up, self._waiting.pop(admitted))
 
-            if _was_silent(error) and self._busy >= _NARROWEST_AFTER_SILENCE:
-                self._narrow(_NARROWEST_AFTER_SILENCE)  # the node may be too busy even to refuse
+            if _was_silent(error):
+                self._note_timeout()
 
             if answered:
                 self._learn(error)
@@ -100,6 +105,16 @@ class Window:
             self._width = min(self._width + _WIDTH_PER_SERVED, MAX_REQUESTS)
         elif _is_node_overloaded(error):
             self._narrow(0)
+
+    def _note_timeout(self) -> None:
+        """Narrow the window if the node seems too busy even to refuse requests."""
+        now = time.monotonic()
+        if now - self._counted_from > 1:
+            self._timeouts, self._counted_from = 0, now
+
+        self._timeouts += 1
+        if self._timeouts >= _MANY_TIMEOUTS and self._busy >= _NARROWEST_AFTER_SILENCE:
+            self._narrow(_NARROWEST_AFTER_SILENCE)
 
     def _narrow(self, least: float) -> None:
         """Leave room only for the requests under way, and for one fewer than before."""

@@ -8,6 +8,8 @@ const WIDEST = 256;
  * deadline or a slow read.
  */
 const NARROWEST_AFTER_SILENCE = 8;
+/** So many requests must time out within a second to narrow a window. Busy clients of healthy nodes have a few too. */
+const MANY_TIMEOUTS = 8;
 /**
  * A narrowed window widens by one for every ten requests that are served. It also widens by one each second, so that
  * neither a slow request nor a window of zero holds the others back for long.
@@ -37,6 +39,9 @@ export class RequestWindow {
   /** The latest arrival of a waiter that has run out of time. */
   #lastToGiveUp = Number.NEGATIVE_INFINITY;
   #newestFirstUntil = 0;
+  /** In the second from `#countedFrom` on. */
+  #timeouts = 0;
+  #countedFrom = Number.NEGATIVE_INFINITY;
 
   constructor(readonly endpoint: string) {}
 
@@ -69,8 +74,14 @@ export class RequestWindow {
 
   /** Notes that an attempt is timing out, as it does if the node is too busy even to refuse it. */
   silent(): void {
+    if (performance.now() - this.#countedFrom > 1000) {
+      this.#timeouts = 0;
+      this.#countedFrom = performance.now();
+    }
+
+    this.#timeouts++;
     this.#widen(0);
-    if (this.#busy > NARROWEST_AFTER_SILENCE) this.#narrow(NARROWEST_AFTER_SILENCE);
+    if (this.#timeouts >= MANY_TIMEOUTS && this.#busy > NARROWEST_AFTER_SILENCE) this.#narrow(NARROWEST_AFTER_SILENCE);
   }
 
   /** Leaves room only for the other requests under way, and for one fewer than before, but stops at `least`. */
