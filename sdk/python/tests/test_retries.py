@@ -67,9 +67,10 @@ def test_a_node_gets_only_its_share_of_the_timeout(
         raise httpx2.ReadTimeout("")
 
     monkeypatch.setattr("stemedb._io.BlockingIO.send", hang)
+    monkeypatch.setattr("stemedb._cluster.time", SimpleNamespace(monotonic=lambda: 0.0))
     with pytest.raises(UnreachableError):
         Client(fake.play(nodes=nodes), timeout=6, attempts=2).health()
-    assert limits[0] <= share
+    assert limits[0] == share
 
 
 def test_pauses_grow_until_the_attempts_run_out(fake: FakeNodes, pauses: list[float]) -> None:
