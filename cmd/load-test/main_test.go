@@ -68,6 +68,8 @@ func TestWrongCommandLines(t *testing.T) {
 		want string
 	}{
 		{[]string{"--scenario", "fast"}, "--scenario"},
+		{[]string{"--scenario", "readers"}, "use contention"},
+		{[]string{"--duration", "readers=1s"}, "use contention"},
 		{[]string{"--scenario", "failover", "--api-url", "http://127.0.0.1:1"}, "cluster of its own"},
 		{[]string{"--scenario", "failover", "--nodes", "1"}, "raise --nodes"},
 		{[]string{"--nodes", "0"}, "--nodes"},

@@ -103,7 +103,7 @@ func Defaults() Options {
 func (o *Options) Check() (left []string, err error) {
 	for _, s := range o.Scenarios {
 		if s != All && !slices.Contains(knownScenarios, s) {
-			return nil, fmt.Errorf("--scenario %q is none of %s, %s", s, strings.Join(knownScenarios, ", "), All)
+			return nil, fmt.Errorf("--scenario %q is none of %s, %s%s", s, strings.Join(knownScenarios, ", "), All, successor(s))
 		}
 	}
 	named := slices.Contains(o.Scenarios, Failover)
@@ -176,6 +176,14 @@ func (o *Options) checkNumbers() error {
 	return nil
 }
 
+// successor ends the refusal of a scenario that was removed.
+func successor(scenario string) string {
+	if scenario == "readers" {
+		return "; use " + Contention + " in its place"
+	}
+	return ""
+}
+
 // SetDurations takes durations as on a command line: DURATION for all scenarios,
 // SCENARIO=DURATION for one.
 func (o *Options) SetDurations(texts []string) error {
@@ -184,7 +192,7 @@ func (o *Options) SetDurations(texts []string) error {
 		if !single {
 			value = text
 		} else if !slices.Contains(knownScenarios, scenario) {
-			return fmt.Errorf("--duration %s: %q is none of %s", text, scenario, strings.Join(knownScenarios, ", "))
+			return fmt.Errorf("--duration %s: %q is none of %s%s", text, scenario, strings.Join(knownScenarios, ", "), successor(scenario))
 		}
 		d, err := time.ParseDuration(value)
 		if err != nil || d <= 0 {
