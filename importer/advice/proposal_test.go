@@ -78,6 +78,7 @@ func TestTheChoiceOfTheSubject(t *testing.T) {
 		"numbers":                         {"a,b 70,B1 9000,B2", "b"},
 		"half numbers":                    {"a,b 70,B1 A2,B2", "a"},
 		"numbers that are called ids":     {"a_id,b 70,B1 9000,B2", "a_id"},
+		"long numbers":                    {"a,b 490154203237518,B1 356938035643809,B2", "a"},
 		"long texts":                      {"a,b" + numbered(long+"x#,B#", 1, 2), "b"},
 		"forty letters":                   {"a,b" + numbered(long+"#,B#", 1, 2), "a"},
 		"unique with the date":            {"a,b,date" + numbered("A#,B#x,2024-01-01 A#,B#y,2024-01-02", 1, 2), "a"},
@@ -91,6 +92,30 @@ func TestTheChoiceOfTheSubject(t *testing.T) {
 		s, columns := surveyOf(t, c.rows)
 		if p := s.Propose(columns, nil); strings.TrimSpace(p.Subject+" "+p.SubjectPart) != c.want {
 			t.Errorf("%s: got %+v, want %q", name, p, c.want)
+		}
+	}
+}
+
+func TestAGapInTheNamesDoesNotMakeAmountsTheSubject(t *testing.T) {
+	for amounts, want := range map[string]string{
+		"1.5|2|4|7.5": "sku",
+		"1,50 €|2,00 €|1.250,00 €|1.253,50 €":   "sku",
+		"$15|$20|$1,250|$1,285":                 "sku",
+		"5,-|6,-|1\u00a0250,-|1\u00a0261,-":     "sku",
+		"CHF|EUR|USD|GBP":                       "b",
+		"12 kg|1.5 kg|3 kg|16.5 kg":             "sku",
+		"1 High St|2 High St|3 Rye Rd|4 Rye Rd": "b",
+		"10.100.100.1|10.100.100.2|1.2.3|1.2.4": "b",
+	} {
+		cells := strings.Split(amounts, "|")
+		text := fmt.Sprintf("sku\tb\nA1\t%s\nA2\t%s\nA3\t%s\n\t%s\n", cells[0], cells[1], cells[2], cells[3])
+		f := must(table.Unpack(t.Context(), strings.NewReader(text), "t.tsv", "", table.Resources{TempDir: t.TempDir()}))
+		t.Cleanup(func() { f.Close() })
+
+		opened := must(table.Open(t.Context(), f, table.Options{}, nil))
+		s := must(NewSurvey(t.Context(), opened, opened.Columns))
+		if got := s.Propose(opened.Columns, nil).Subject; got != want {
+			t.Errorf("beside %s, the subject is %q, want %q", amounts, got, want)
 		}
 	}
 }

@@ -134,7 +134,7 @@ func (s *Survey) score(c *column, context []*column, source *column) float64 {
 	if named {
 		score += 0.1
 	}
-	if 2*len(c.integers) > c.filled && !named {
+	if 2*c.amounts > c.filled && !named {
 		score--
 	}
 	if c.letters > longName*c.filled {

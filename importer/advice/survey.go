@@ -26,7 +26,9 @@ const (
 
 var (
 	// quantity matches what is measured rather than named: fractions, dates, times of day, yes and no.
-	quantity      = regexp.MustCompile(`(?i)^([-+$€£]?\d*[.,]\d+(e[-+]?\d+)?\s?%?|\d+\s?%|\d{4}-\d\d-\d\d.*|\d\d?[./]\d\d?[./]\d{2,4}.*|\d\d?:\d\d.*|true|false|yes|no)$`)
+	quantity = regexp.MustCompile(`(?i)^([-+$€£]?\d*[.,]\d+(e[-+]?\d+)?\s?%?|\d+\s?%|\d{4}-\d\d-\d\d.*|\d\d?[./]\d\d?[./]\d{2,4}.*|\d\d?:\d\d.*|true|false|yes|no)$`)
+	// amount matches a number, also with separators of thousands, a currency's sign or a short unit. Longer ones are ids.
+	amount        = regexp.MustCompile(`^[-+]?\p{Sc}?\pZ?(\d{1,14}([,'\pZ]\d{3})*(\.\d+)?|\d{1,14}([.'\pZ]\d{3})*(,\d+|,-)?)(\pZ?[%\p{Sc}]|\pZ\pL{1,3})?$`)
 	listOfObjects = regexp.MustCompile(`^\[\s*\{`)
 	// counterName matches the usual headings of row numbers, and idName those that may be such.
 	counterName = regexp.MustCompile(`^(#|(row|line|tuple|record)[ _-]?(id|no\.?|nr\.?|num|number)|unnamed: 0)$`)
@@ -43,6 +45,8 @@ type column struct {
 	cells []uint64
 	// quantities are the cells that name nothing: what is measured, and marks for a missing value.
 	filled, unusable, quantities, letters int
+	// amounts are the cells with a number, which may be a code too.
+	amounts int
 	// integers are its whole numbers, in the order of the rows.
 	integers []int64
 	examples []string
@@ -104,6 +108,9 @@ func (c *column) add(cell table.Cell, seed maphash.Seed) {
 		c.integers = append(c.integers, n)
 	case cell.List || len(text) > assertion.MaxNameBytes || quantity.MatchString(text) || measure.IsMissing(text, measure.AmongTyped|measure.InTypedColumns):
 		c.quantities++
+	}
+	if amount.MatchString(text) {
+		c.amounts++
 	}
 	// The 1st, 3rd, 9th and so on come from all over the file.
 	if next := []int{1, 3, 9, 27, 81, 243, 729, 2187}; len(c.examples) < examplesKept && c.filled == next[len(c.examples)] {
