@@ -351,8 +351,11 @@ func createAPIKey(a *shell.App, cmd *cobra.Command, want v1.KeyRequest) error {
 		return err
 	}
 
-	// Scripts rely on the rows of the table, but a person who saves it with tee still has to learn of the quota.
+	// Scripts rely on the rows of the table, but a person who saves it with tee still has to learn of its limits.
 	if a.Output == "table" && !a.ForPeople(cmd) {
+		if key.WriteOnly {
+			sayLimits(cmd.ErrOrStderr(), key.Key)
+		}
 		sayQuota(cmd.ErrOrStderr(), key.Key)
 	}
 	return nil
