@@ -118,6 +118,7 @@ class Writes(Reads):
         What you leave out stays, and None clears it. An alias stands for the predicate that has it.
 
         With `changes=True`, the newest value holds and older ones become previous values.
+        With `values="many"`, several values hold at once.
         With `loose_text=True`, accents and punctuation make no difference between texts.
         `rivals_within="1h"` shortens the day within which changing values are rivals.
         `allow="0 to 100"` or `allow=["red", "green"]` makes a writer's `set` refuse other values.
