@@ -101,7 +101,8 @@ func (c *column) add(cell table.Cell, seed maphash.Seed) {
 		return
 	}
 	c.cells, c.filled, c.letters = append(c.cells, maphash.String(seed, text)|1), c.filled+1, c.letters+len(text)
-	switch n, err := strconv.ParseInt(text, 10, 48); {
+	n, err := strconv.ParseInt(text, 10, 48)
+	switch {
 	case slices.ContainsFunc(cell.Items(""), func(item table.Cell) bool { return item.Problem != "" }):
 		c.unusable++
 	case err == nil:
@@ -109,7 +110,7 @@ func (c *column) add(cell table.Cell, seed maphash.Seed) {
 	case cell.List || len(text) > assertion.MaxNameBytes || quantity.MatchString(text) || measure.IsMissing(text, measure.AmongTyped|measure.InTypedColumns):
 		c.quantities++
 	}
-	if amount.MatchString(text) {
+	if err == nil && len(text) <= 14 || amount.MatchString(text) { // the first spares most numbers the slow pattern
 		c.amounts++
 	}
 	// The 1st, 3rd, 9th and so on come from all over the file.
