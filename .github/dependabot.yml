@@ -9,9 +9,7 @@ updates:
     groups:
       go: {update-types: [minor, patch]}
     ignore: # go.mod says why
-      - {dependency-name: github.com/hashicorp/raft, versions: [">= 1.8.0"]}
-      - {dependency-name: github.com/hashicorp/memberlist, versions: [">= 0.7.0"]}
-      - {dependency-name: github.com/hashicorp/go-metrics, versions: [">= 0.7.0"]}
+      - {dependency-name: github.com/hashicorp/raft-wal, versions: ["0.4.2"]}
       - {dependency-name: github.com/spf13/pflag, versions: ["1.1.0"]}
 
   - package-ecosystem: npm
