@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"net"
 
 	"github.com/stemedb/stemedb/internal/net/localuser"
@@ -22,16 +21,5 @@ func (p *process) userCheck(protected bool) func(net.Conn) error {
 // checkUsersOfPeers sets the checks of the two ports that other nodes use.
 func (p *process) checkUsersOfPeers(config *node.Config) {
 	config.AdmitPeer = p.userCheck(config.TLS != nil)
-
-	check := p.userCheck(len(config.GossipKey) > 0)
-	if check == nil {
-		return
-	}
-	config.AdmitGossip = func(conn net.Conn) error {
-		err := check(conn)
-		if errors.Is(err, localuser.ErrClosed) { // gossip closes after a message without a reply, which UDP could carry too
-			return nil
-		}
-		return err
-	}
+	config.AdmitGossip = p.userCheck(len(config.GossipKey) > 0)
 }

@@ -41,6 +41,8 @@
 //     lock that others cannot take.
 //   - Callbacks run with memberlist's lock held or in its packet loop. They must not block, or call
 //     Join, SetMeta, Leave or Shutdown.
+//   - A connection whose sender has closed it before its user was known delivers only what a UDP
+//     packet could (TestAClosedStreamDeliversOnlyAUserMessageThatFitsAPacket).
 //   - Shutdown waits for every call into memberlist that is under way.
 //
 // # What it must never do

@@ -48,6 +48,7 @@ type Config struct {
 	// Network looks names up and opens the port; nil means the real one.
 	Network network.Network
 	// Admit, if not nil, is asked once for each accepted TCP connection whether its user may be served.
+	// After localuser.ErrClosed the connection delivers only what a UDP packet could.
 	Admit func(net.Conn) error
 	// Key, 16, 24 or 32 bytes, encrypts and authenticates all messages (AES-GCM).
 	Key []byte

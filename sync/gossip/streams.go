@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"context"
+	"errors"
 	"log"
 	"net"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/stemedb/stemedb/internal/files/openfiles"
+	"github.com/stemedb/stemedb/internal/net/localuser"
 	"github.com/stemedb/stemedb/internal/net/network"
 )
 
@@ -67,7 +69,15 @@ func (s *streams) passOn() {
 
 // pass closes a connection that is not admitted, or if this port's share of open files is used up. The other side tries again.
 func (s *streams) pass(conn net.Conn) {
-	if s.admit != nil && s.admit(conn) != nil {
+	var refusal error
+	if s.admit != nil {
+		refusal = s.admit(conn)
+	}
+
+	switch {
+	case errors.Is(refusal, localuser.ErrClosed):
+		conn = &closedStream{Conn: conn}
+	case refusal != nil:
 		_ = conn.Close()
 		return
 	}
