@@ -39,6 +39,7 @@ type snapshotter struct {
 	storage       interface {
 		DiskTrouble() error
 		diskFilling() bool
+		hurryRemovals() (done func())
 		newestSnapshot() (index, term uint64, err error)
 	}
 	keptLog interface {
@@ -120,7 +121,7 @@ func (s *snapshotter) snapshotIfDue() error {
 // the log, and leaves it to freeReplacedFiles to free their space.
 func (s *snapshotter) takeRoutineSnapshot() error {
 	folders := []string{s.logs.SegmentFolder(), s.fsm.SnapshotFolder()}
-	return s.freer.Remove(folders, openfiles.OfProcess().Removed, func() error { return s.takeSnapshot(s.ctx) })
+	return s.freer.Remove(folders, openfiles.OfProcess().Removed, func() error { return s.takeUnhurriedSnapshot(s.ctx) })
 }
 
 // freeReplacedFiles frees them slowly, unless their space is needed.
@@ -128,12 +129,21 @@ func (s *snapshotter) freeReplacedFiles() {
 	s.freer.Run(s.ctx, func() bool { return s.storage.diskFilling() || s.storage.DiskTrouble() != nil })
 }
 
-// takeSnapshot takes a snapshot of what is applied. Raft lets nothing be applied
+// takeSnapshot is takeUnhurriedSnapshot for a caller that waits. Raft ends a snapshot, and begins the next, only
+// when the log has removed its old entries, so that removal makes no pauses meanwhile.
+func (s *snapshotter) takeSnapshot(ctx context.Context) error {
+	done := s.storage.hurryRemovals()
+	defer done()
+
+	return s.takeUnhurriedSnapshot(ctx)
+}
+
+// takeUnhurriedSnapshot takes a snapshot of what is applied. Raft lets nothing be applied
 // while the index flushes what it has in memory, and so while nearly all of that is
 // flushed it is not asked yet. The error wraps raft.ErrNothingNewToSnapshot if
 // nothing was applied since the start, and fsm.ErrReplaying while the node does
 // not know yet how far the log is committed.
-func (s *snapshotter) takeSnapshot(ctx context.Context) error {
+func (s *snapshotter) takeUnhurriedSnapshot(ctx context.Context) error {
 	if s.fsm.Replaying() {
 		return fsm.ErrReplaying
 	}

@@ -40,6 +40,30 @@ func TestTheLogStaysWithinItsBytes(t *testing.T) {
 	})
 }
 
+func TestRemovalsAreUrgentOnlyWhileSomethingWaitsForThem(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		const minFree = 1 << 20
+		disk := new(testDisk)
+		disk.free.Store(100 * minFree)
+		n := startCluster(t, 1, func(_ int, cfg *Config) {
+			cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = time.Hour, disk, minFree
+		}).nodes[0]
+
+		done := n.storage.hurryRemovals()
+		if !n.storage.removalUrgent() {
+			t.Error("a caller waits, but removals are not urgent")
+		}
+
+		done()
+		if n.storage.removalUrgent() {
+			t.Error("nothing waits, but removals are urgent")
+		}
+
+		disk.free.Store(minFree * 3 / 2)
+		waitFor(t, n.storage.removalUrgent)
+	})
+}
+
 // logBytes is how much of its files a node's raft log uses.
 func logBytes(t *testing.T, n *Node) (used float64) {
 	t.Helper()

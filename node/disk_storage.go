@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -50,6 +51,8 @@ type storage struct {
 	fsm       *fsm.FSM
 	floor     *floor.Gate   // says whether the state's cluster version is still served
 	scrubNow  chan struct{} // has an element when a snapshot is damaged
+
+	removalWaiters atomic.Int32 // see hurryRemovals
 }
 
 // lockDirectory takes the data directory for this process, and makes sure that it can be used.
@@ -77,6 +80,18 @@ func (st *storage) diskFilling() bool {
 	return space.Size > 0 && space.Free/2 < st.cfg.MinFreeDisk
 }
 
+// hurryRemovals makes the log remove old entries without pauses, until done is called.
+func (st *storage) hurryRemovals() (done func()) {
+	st.removalWaiters.Add(1)
+	return func() { st.removalWaiters.Add(-1) }
+}
+
+// removalUrgent reports whether something waits for the log to remove its old entries: a caller, the disk, or the
+// end of the node.
+func (st *storage) removalUrgent() bool {
+	return st.removalWaiters.Load() > 0 || st.diskFilling() || st.ctx.Err() != nil
+}
+
 // snapshotRoom is how large a snapshot this node can take, or nil if that is not known.
 func (st *storage) snapshotRoom() *uint64 {
 	space := st.disk.View()
@@ -98,6 +113,7 @@ func (st *storage) openLog() (err error) {
 	o.Write = st.disk.Run
 	o.AppendSeconds = st.metrics.appendSeconds
 	o.Holder = st.files
+	o.RemovalUrgent = st.removalUrgent
 	st.logs, err = raftlog.Open(st.cfg.DataDir, o)
 	if errors.Is(err, raftlog.ErrDamaged) {
 		st.metrics.countDamage(damagedLog)

@@ -79,7 +79,7 @@ func TestABadBlockAmongCoveredEntriesCostsNoLaterOne(t *testing.T) {
 			t.Run(way+", "+damage.Name, func(t *testing.T) {
 				const step = 64 // entries of the largest size that are removed at once
 				for size, indexes := range map[int][]uint64{
-					100: {1, 2, 64, 100}, 5000: {1, 2, 64, 100}, bytesRemovedAtOnce / step: {step, step + 1, step + 2},
+					100: {1, 2, 64, 100}, 5000: {1, 2, 64, 100}, largestStepBytes / step: {step, step + 1, step + 2},
 				} {
 					for _, index := range indexes {
 						logs, model := markedLog(t, size)

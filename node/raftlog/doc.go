@@ -46,7 +46,8 @@
 //
 //   - The file never shrinks by itself, so it is replaced by a copy (TestAMostlyEmptyLogShrinksIfItsCopyFits).
 //   - Appends wait while old entries are removed, and bbolt reads each of them, so these go in steps
-//     (TestOldEntriesGoInStepsAndNewOnesAtOnce).
+//     (TestOldEntriesGoInStepsAndNewOnesAtOnce). The steps are small and have pauses between them, as far as
+//     the load allows (removal.go, TestARemovalKeepsUpWithAnyLoad).
 //   - It panics when a write meets a damaged page, and cannot remove that page. DropDamaged copies the
 //     entries after it (TestABadBlockAmongCoveredEntriesCostsNoLaterOne).
 //   - It accepts entries after a gap, after which raft can send the same snapshot for ever

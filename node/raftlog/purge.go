@@ -31,7 +31,7 @@ func (s *Store) Purge(ctx context.Context, through uint64) error {
 
 	first, last, err := s.Bounds()
 	if err == nil && first > 0 && first <= through {
-		err = s.DeleteRange(first, min(through, last))
+		err = s.remove(first, min(through, last), func() bool { return true })
 	}
 	if err != nil && !errors.Is(err, ErrDamaged) { // the copy leaves out what could not be removed
 		return err

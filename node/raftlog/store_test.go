@@ -56,7 +56,7 @@ func writeLog(t *testing.T, dir, kind string, entries []*raft.Log) {
 }
 
 func TestOldEntriesGoInStepsAndNewOnesAtOnce(t *testing.T) {
-	const last, begin = 3*removedAtOnce + 10, 2*removedAtOnce + 6
+	const last, begin = 3*largestStepEntries + 10, 2*largestStepEntries + 6
 	for _, r := range []struct {
 		what             string
 		minimum, maximum uint64
@@ -65,7 +65,7 @@ func TestOldEntriesGoInStepsAndNewOnesAtOnce(t *testing.T) {
 	}{
 		{"old ones", 1, begin - 1, begin, last, 3},
 		{"old ones from index 0", 0, begin - 1, begin, last, 3},
-		{"new ones", last - removedAtOnce - 1, last, 1, last - removedAtOnce - 2, 1},
+		{"new ones", last - largestStepEntries - 1, last, 1, last - largestStepEntries - 2, 1},
 		{"all of them", 1, last, 1, 0, 1},
 	} {
 		t.Run(r.what, func(t *testing.T) {
@@ -97,24 +97,6 @@ func TestOldEntriesGoInStepsAndNewOnesAtOnce(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestAStepOfRemovalEndsAfterItsBytes(t *testing.T) {
-	logs, err := Open(t.TempDir(), Options{Kind: Bolt, NoSync: true})
-	succeed(t, err)
-
-	entries := logtest.Entries(1, 9, 1)
-	for _, entry := range entries {
-		entry.Data = make([]byte, bytesRemovedAtOnce/3+1)
-	}
-	succeed(t, logs.StoreLogs(entries))
-
-	for first, want := range map[uint64]uint64{1: 3, 4: 6, 7: 8} {
-		if end := logs.readStep(first, 8); end != want {
-			t.Errorf("the step from %d ends at %d, want %d", first, end, want)
-		}
-	}
-	succeed(t, logs.Close())
 }
 
 // transactions is how many have been committed to the boltdb log in dir, plus a
