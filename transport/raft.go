@@ -146,7 +146,7 @@ func (r *RaftTransport) replicate(id raft.ServerID, target raft.ServerAddress, a
 	}
 	resize(id, args, &r.rules)
 	err := r.appends.appendEntries(id, target, args, resp)
-	// After a success raft 1.7.3 reads its record of the member without the lock under which
+	// After a success raft 1.8.0 reads its record of the member without the lock under which
 	// it changes the address. After a failure it takes the lock, and repeats the append.
 	if err == nil && r.rules.Moved != nil && r.rules.Moved(id, target) {
 		return fmt.Errorf("%s has moved from %s meanwhile; the entries are sent again", id, target)
