@@ -213,7 +213,7 @@ fuzz: ## Run every fuzz target for FUZZTIME (5s)
 
 # ARGS with -sdk has the SDKs for Python and TypeScript as clients, so they are prepared first.
 WITH_SDKS := $(findstring -sdk,$(ARGS))
-LOG_STORES := peers -systems stemedb-boltdb,stemedb -only writes-1,writes-16,batches-100 -rounds 3 -duration 3s
+LOG_STORES := peers -systems stemedb-wal,stemedb -only writes-1,writes-16,batches-100 -rounds 3 -duration 3s
 bench: $(if $(WITH_SDKS),$(PYTHON_TOOLS) $(NODE_MODULES)) ## Compare the two log stores on three nodes, or run the benchmark NAME= of tests/bench/README.md with ARGS=
 	$(if $(WITH_SDKS),$(NPM) run build && $(NPM) run build:dev)
 	$(GO) run ./tests/bench $(or $(NAME),$(LOG_STORES)) $(ARGS)

@@ -143,7 +143,7 @@ type Config struct {
 	// than the other half holds, except for a log backup (see backupLog). 0: only entries count.
 	LogBytes uint64
 	// LogStore is the kind of the raft log: raftlog.Bolt or raftlog.WAL. Empty keeps the
-	// log that is there, and makes a new one a WAL log.
+	// log that is there, and makes a new one a Bolt log.
 	LogStore string
 	// LogCompactPercent makes a start compact the raft log if more than so much of
 	// its file is free (see raftlog.Compact). 0: never. A WAL log has nothing to compact.

@@ -209,7 +209,7 @@ func TestALogThatIsLostAloneIsNoMember(t *testing.T) {
 		lost := c.number(c.follower())
 		was := c.nodes[lost].member
 		c.halt(lost)
-		if err := os.RemoveAll(filepath.Join(c.configs[lost].DataDir, "raft-wal")); err != nil {
+		if err := os.Remove(filepath.Join(c.configs[lost].DataDir, "raft.db")); err != nil {
 			t.Fatal(err)
 		}
 		c.start(lost)

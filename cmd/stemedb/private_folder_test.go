@@ -61,7 +61,7 @@ func TestLocalNodeStartsWithoutWhatOnlyALostLogHad(t *testing.T) {
 		return err == nil && strings.Contains(string(identity), `"cluster_id"`)
 	})
 	u.kill(dir)
-	must(t, os.RemoveAll(filepath.Join(dir, "raft-wal")))
+	must(t, os.Remove(filepath.Join(dir, "raft.db")))
 	for _, u = range []*localUser{startLocal(t, dir).ready(), startLocal(t, dir).ready()} {
 		if len(u.Warnings) != 1 || !strings.Contains(u.Warnings[0], "may be missing") {
 			t.Errorf("the warnings are %q", u.Warnings)
@@ -102,7 +102,11 @@ func TestErasedTextLeavesALocalFolder(t *testing.T) {
 			_, err := c.Assert(t.Context(), claim)
 			c.Close()
 			u.stateDepth()
-			must(t, err, u.leave(), os.Remove(filepath.Join(dir, "raft-wal/wal-meta.db")), os.WriteFile(filepath.Join(dir, "local/log"), []byte(secret), 0o600))
+			must(t, err, u.leave())
+
+			damagedLog := strings.Repeat(secret, 4096)
+			must(t, os.WriteFile(filepath.Join(dir, "raft.db"), []byte(damagedLog), 0o600))
+			must(t, os.WriteFile(filepath.Join(dir, "local/log"), []byte(secret), 0o600))
 			foreign := strays.Plant(t, dir)
 
 			u = startLocal(t, dir).ready()

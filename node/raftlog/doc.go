@@ -3,7 +3,7 @@
 //
 // Open returns a Store of one of two kinds: Bolt, a single bbolt file (raft.db,
 // hashicorp/raft-boltdb), or WAL, a folder of segments (raft-wal, hashicorp/raft-wal).
-// New logs are WAL logs unless the options say otherwise.
+// New logs are Bolt logs unless the options say otherwise.
 // Compact and Convert work on the log of a stopped node, Purge and Shrink on one that is in use.
 //
 // # What it owns

@@ -12,7 +12,7 @@ import (
 )
 
 func TestWithoutAKindTheLogThatIsThereIsKept(t *testing.T) {
-	for made, want := range map[string]string{"": WAL, WAL: WAL, Bolt: Bolt} {
+	for made, want := range map[string]string{"": Bolt, WAL: WAL, Bolt: Bolt} {
 		dir, model := t.TempDir(), logtest.Entries(1, 10, 1)
 		if err := os.Mkdir(walPath(dir), 0o700); err != nil { // as an interrupted first start leaves it
 			t.Fatal(err)

@@ -125,7 +125,7 @@ func TestOfflineCommandsAreRepeatedAfterAKill(t *testing.T) {
 		{"convert-log", "boltdb", []string{"convert-log", "--log-store=wal"}, "wal"},
 		{"convert-log back", "wal", []string{"convert-log", "--log-store=boltdb"}, "boltdb"},
 		{"recover", "wal", []string{"recover", "--yes"}, "wal"},
-		{"restore", "", []string{"restore", found[0]}, "wal"},
+		{"restore", "", []string{"restore", found[0]}, "boltdb"},
 		{"restore in place of data", "wal", []string{"restore", found[0], "--force", "--log-store=boltdb"}, "boltdb"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

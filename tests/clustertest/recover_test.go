@@ -57,7 +57,7 @@ func TestRecoveryOfALostQuorum(t *testing.T) {
 	for name, settings := range map[string]map[string]string{
 		"from the log":    {},
 		"from a snapshot": {"snapshot-interval": "50ms", "snapshot-threshold": "20", "trailing-logs": "5"},
-		"of a boltdb log": {"snapshot-interval": "50ms", "snapshot-threshold": "20", "trailing-logs": "5", "log-store": "boltdb"},
+		"of a wal log":    {"snapshot-interval": "50ms", "snapshot-threshold": "20", "trailing-logs": "5", "log-store": "wal"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -271,7 +271,7 @@ func raftSettings(d node.Config) []Setting {
 		{Name: "log-bytes", Default: strconv.FormatUint(d.LogBytes, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.LogBytes }),
 			Help: "Approximate maximum size of the Raft log, checked every snapshot-interval. New entries and trailing entries may each take half of it, whatever snapshot-threshold and trailing-logs allow. The entries that the next log backup needs may take all of it. 0 means no limit."},
 		{Name: "log-store", Default: d.LogStore, Kind: Text, set: text(func(s *Server) *string { return &s.Node.LogStore }),
-			Help: "Storage of the Raft log, `wal` or `boltdb`. Default: the existing log, or `wal`. To change an existing log, run `stemedb convert-log` first."},
+			Help: "Storage of the Raft log, `boltdb` or `wal`. Default: the existing log, or `boltdb`. To change an existing log, run `stemedb convert-log` first."},
 		{Name: "log-compact-percent", Default: strconv.Itoa(d.LogCompactPercent), Kind: Number,
 			set:  func(s *Server, v string) (err error) { s.Node.LogCompactPercent, err = strconv.Atoi(v); return err },
 			Help: "Compacts a `boltdb` log at startup if more than this percentage is free; 0 means never. This delays the start and needs space for a copy."},

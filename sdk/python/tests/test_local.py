@@ -182,7 +182,7 @@ def test_what_cannot_work_says_what_to_do(folder: Path, monkeypatch: pytest.Monk
 def test_a_lost_log_is_recovered_with_a_warning(folder: Path) -> None:
     with Memory(path=folder) as memory:
         state(memory, 1)
-    shutil.rmtree(folder / "raft-wal")
+    (folder / "raft.db").unlink()
     with pytest.warns(FolderWarning, match="may be missing"), Memory(path=folder) as memory:
         assert memory.explain("Kiln", "probe 1").value == 1
 

@@ -1,6 +1,6 @@
 // Memory({ path }): a private node that processes share.
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -111,7 +111,7 @@ test("a lost log gives a warning, and closing purges what was erased while other
   const first = new Memory({ path });
   await first.remember("Kiln", "glaze", "celadon-7", "notes");
   await first.close();
-  rmSync(join(path, "raft-wal", "wal-meta.db"));
+  writeFileSync(join(path, "raft.db"), "celadon-7".repeat(4096)); // a damaged log
 
   const [memory, other] = [new Memory({ path }), new Memory({ path })];
   assert.equal((await memory.explain("Kiln", "glaze")).value, "celadon-7");

@@ -30,7 +30,7 @@ func (j job) needsAirports() bool {
 }
 
 var jobs = []job{
-	{workload{applicationJob, application}, nodesByFlag, []string{nameEtcd, nameBaseline, nameTLS, nameBolt, nameStemeDB}},
+	{workload{applicationJob, application}, nodesByFlag, []string{nameEtcd, nameBaseline, nameTLS, nameWAL, nameStemeDB}},
 	{workload{questionsJobs + "-once", questionsReadOnce.run}, nodesByFlag, []string{nameEtcd, nameBaseline, nameStemeDB}},
 	{workload{questionsJobs + "-sources", withThreeSources.run}, nodesByFlag, []string{nameEtcd, nameBaseline, nameStemeDB}},
 	{workload{questionsJobs + "-default", ofDefaultClass.run}, nodesByFlag, []string{nameEtcd, nameBaseline, nameStemeDB}},

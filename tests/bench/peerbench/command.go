@@ -28,8 +28,8 @@ const (
 	nameStemeDB  = "stemedb"
 	// nameTLS is StemeDB on bare nodes with TLS, which shows what production adds.
 	nameTLS = "stemedb-tls"
-	// nameBolt is StemeDB with its other log store. It takes part only if it is named.
-	nameBolt   = "stemedb-boltdb"
+	// nameWAL is StemeDB with its other log store. It takes part only if it is named.
+	nameWAL    = "stemedb-wal"
 	nameDuckDB = "duckdb"
 )
 
@@ -76,7 +76,7 @@ func CommandWithEtcd(flags *flag.FlagSet, dial DialEtcd) harness.Run {
 // declare declares the flags, and returns a function that reads them once they are parsed.
 func declare(flags *flag.FlagSet) func() (*config, error) {
 	c := &config{settings: map[string]string{}}
-	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb-tls,stemedb-boltdb,stemedb,duckdb; default: all that are available, except stemedb-boltdb")
+	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb-tls,stemedb-wal,stemedb,duckdb; default: all that are available, except stemedb-wal")
 	only := flags.String("only", "", "some of "+strings.Join(workloadNames(), ",")+
 		"; the part before a hyphen stands for all that begin so; default: all that can run, except concurrent, searchable and tenfold")
 	flags.BoolVar(&c.bare, "bare", false, "run without TLS, authentication, watches and a full audit log, as rqlite, concurrent and the airports always do")
@@ -147,11 +147,11 @@ func (c *config) selectSystems(list string) error {
 	if !c.bare {
 		c.systems = append(c.systems, nameTLS)
 	}
-	c.systems = append(c.systems, nameBolt, nameStemeDB)
+	c.systems = append(c.systems, nameWAL, nameStemeDB)
 	if c.python != "" {
 		c.systems = append(c.systems, nameDuckDB)
 	}
-	wanted := slices.DeleteFunc(slices.Clone(c.systems), func(name string) bool { return name == nameBolt })
+	wanted := slices.DeleteFunc(slices.Clone(c.systems), func(name string) bool { return name == nameWAL })
 	if list != "" {
 		wanted = strings.Split(list, ",")
 	}
@@ -200,10 +200,10 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 	case nameTLS:
 		s, err = c.version(ctx, c.Program)
 		s.title, s.settings = "bare StemeDB with TLS", c.settings
-	case nameBolt:
+	case nameWAL:
 		s, err = c.version(ctx, c.Program)
-		s.title, s.settings = "StemeDB with boltdb", maps.Clone(c.settings)
-		s.settings["log-store"] = "boltdb"
+		s.title, s.settings = "StemeDB with wal", maps.Clone(c.settings)
+		s.settings["log-store"] = "wal"
 	default:
 		s, err = c.version(ctx, c.Program)
 		s.title, s.settings = "StemeDB", c.settings

@@ -139,7 +139,7 @@ func TestNodesRunAsInProductionUnlessTheyAreBare(t *testing.T) {
 }
 
 func TestOnlyOneOfTwoSystemsHasTheOtherLogStore(t *testing.T) {
-	c, err := parseFlags([]string{"-systems=stemedb,stemedb-boltdb", "-set=search=false", "-binary=sh"})
+	c, err := parseFlags([]string{"-systems=stemedb,stemedb-wal", "-set=search=false", "-binary=sh"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +152,7 @@ func TestOnlyOneOfTwoSystemsHasTheOtherLogStore(t *testing.T) {
 		}
 		got = append(got, s.settings["search"]+" "+s.settings["log-store"])
 	}
-	if want := []string{"false boltdb", "false "}; !slices.Equal(got, want) {
+	if want := []string{"false wal", "false "}; !slices.Equal(got, want) {
 		t.Errorf("%v have the settings %q, want %q", c.systems, got, want)
 	}
 }

@@ -226,7 +226,7 @@ after_erasures() {
 }
 
 after_which_log_store() {
-  expect "the logs" "$(basename -a machines/db[123]/var/lib/stemedb/raft* | xargs)" "raft-wal raft.db raft-wal"
+  expect "the logs" "$(basename -a machines/db[123]/var/lib/stemedb/raft* | xargs)" "raft.db raft-wal raft.db"
 }
 
 before_upgrade() {

@@ -33,7 +33,7 @@ func drawPlan(seed uint64) plan {
 	}
 
 	p.flags = []string{
-		"--log-store=" + oneOf(r, "wal", "wal", "boltdb"),
+		"--log-store=" + oneOf(r, "boltdb", "boltdb", "wal"),
 		"--snapshot-threshold=" + oneOf(r, "8", "30", "65536"),
 		"--trailing-logs=" + oneOf(r, "2", "20", "16384"),
 		"--audit-enabled=" + oneOf(r, "true", "false", "false"),
