@@ -16,7 +16,7 @@ import (
 var ErrNodeTooOld = errors.New("the node is too old for this request")
 
 // ownMinor is the second number of this client's version.
-const ownMinor = 10
+const ownMinor = 11
 
 // versionPatience limits the wait for a node's version, which only improves an error.
 const versionPatience = 2 * time.Second

@@ -19,14 +19,14 @@ func TestARefusalNamesTheVersionOfAnOlderNode(t *testing.T) {
 		tooOld   bool
 		requests int32
 	}{
-		"an unknown field":              {assertion.CodeUnknownField, "0.9.0", true, 2},
+		"an unknown field":              {assertion.CodeUnknownField, "0.10.0", true, 2},
 		"an unknown route":              {v1.CodeRouteNotFound, "0.3.0-dev", true, 2},
-		"an unknown method":             {v1.CodeMethodNotAllowed, "0.9.0", true, 2},
+		"an unknown method":             {v1.CodeMethodNotAllowed, "0.10.0", true, 2},
 		"an unknown media type":         {v1.CodeUnsupportedMediaType, "0.4.0", true, 2},
-		"something that does not exist": {v1.CodeNotFound, "0.9.0", false, 1},
-		"a misspelled lens":             {v1.CodeUnknownLens, "0.9.0", false, 1},
-		"another refusal":               {v1.CodeForbidden, "0.9.0", false, 1},
-		"a node of this version":        {v1.CodeUnknownParameter, "0.10.0", false, 2},
+		"something that does not exist": {v1.CodeNotFound, "0.10.0", false, 1},
+		"a misspelled lens":             {v1.CodeUnknownLens, "0.10.0", false, 1},
+		"another refusal":               {v1.CodeForbidden, "0.10.0", false, 1},
+		"a node of this version":        {v1.CodeUnknownParameter, "0.11.0", false, 2},
 		"a node of version 1.0":         {v1.CodeUnknownParameter, "1.0.0", false, 2},
 		"a version without numbers":     {v1.CodeUnknownParameter, "nightly", false, 2},
 		"a node that does not tell":     {v1.CodeUnknownParameter, "", false, 2},

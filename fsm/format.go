@@ -8,9 +8,9 @@ package fsm
 // later it is raised when every member understands a higher one and nobody wants to
 // go back. A build that is older than the cluster's format stops.
 //
-// Versions 0.1 to 0.9 write the formats 1, 4, 5, 6, 7, 7, 8, 9 and 10. assertion.FormatOf says which entries
+// Versions 0.1 to 0.10 write the formats 1, 4, 5, 6, 7, 7, 8, 9, 10 and 11. assertion.FormatOf says which entries
 // each format can hold, and package node/floor which formats a node serves.
-const FormatVersion uint16 = 11
+const FormatVersion uint16 = 12
 
 // writeVersion is the version of the command of writes in a format.
 func writeVersion(uint16) byte { return 1 }

@@ -3,9 +3,9 @@
 package fsm
 
 // FormatVersion is one above that of the ordinary build: this build is what a
-// later release will be, so that tests can upgrade a cluster to it. Format 12 has
+// later release will be, so that tests can upgrade a cluster to it. Format 13 has
 // a second version of the command of writes, of the same content.
-const FormatVersion uint16 = 12
+const FormatVersion uint16 = 13
 
 func writeVersion(format uint16) byte {
 	if format < FormatVersion {

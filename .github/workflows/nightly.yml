@@ -54,11 +54,11 @@ jobs:
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version-file: scripts/go-version
-      - name: Share a cluster and its data with 0.9, built by a Go that has the tables of Unicode 15
+      - name: Share a cluster and its data with 0.10, built by the Go of its release
         run: |
           . scripts/go-env.sh
-          git archive --prefix=0.9/ 73a40649 | tar -x -C "$RUNNER_TEMP"
-          GOTOOLCHAIN=go1.26.8 go build -C "$RUNNER_TEMP/0.9" -o "$RUNNER_TEMP/stemedb" ./cmd/stemedb
+          git archive --prefix=0.10/ 3b7b6a14 | tar -x -C "$RUNNER_TEMP"
+          GOTOOLCHAIN="go$(cat "$RUNNER_TEMP/0.10/scripts/go-version")" go build -C "$RUNNER_TEMP/0.10" -o "$RUNNER_TEMP/stemedb" ./cmd/stemedb
           STEMEDB_TEST_OTHER_BUILD="$RUNNER_TEMP/stemedb" go test -vet=off -v -run TestBuildsOfTwoGoVersions ./tests/clustertest
 
   macos:

@@ -88,7 +88,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: stemedb}
       containers:
         - name: stemedb
-          image: stemedb:0.10.0
+          image: stemedb:0.11.0-dev
           imagePullPolicy: IfNotPresent
           envFrom:
             - configMapRef: {name: stemedb-settings, optional: true} # your own settings

@@ -113,20 +113,20 @@ func (w *oldWriter) round() {
 		return answer.Hash
 	}
 	pond, well := fmt.Sprint("pond-", round%ponds), fmt.Sprint("well-", round)
-	state("ana", pond, "warden", "--text", "overflowing since the storm")
-	state("ana", well, "warden", "--text", "frozen to the bottom")
+	state("ana", pond, "warden", "--type", "text", "--value", "overflowing since the storm")
+	state("ana", well, "warden", "--type", "text", "--value", "frozen to the bottom")
 	w.mentions["overflowing"][pond], w.mentions["frozen"][well] = true, true
-	state("ana", "lake-plain", "warden", "--number", number)
-	state("ben", "lake-plain", "warden", "--number", number)
-	denial := state("ana", "lake-mixed", "diver", "--number", number, "--denies")
-	aliased := state("ana", "Old Mere", "warden", "--number", number)
+	state("ana", "lake-plain", "warden", "--type", "number", "--value", number)
+	state("ben", "lake-plain", "warden", "--type", "number", "--value", number)
+	denial := state("ana", "lake-mixed", "diver", "--type", "number", "--value", number, "--denies")
+	aliased := state("ana", "Old Mere", "warden", "--type", "number", "--value", number)
 	switch round % 4 {
 	case 0:
 		w.run("supersede", "--key", w.key("ana"), "--reason", "misread", "--by", aliased.String(), denial.String())
 	case 1:
 		w.run("supersede", "--key", w.key("ana"), "--reason", "misread", aliased.String())
 	case 2:
-		w.run("settle", "--subject", pond, "--predicate", "level", "--object", `{"Number":1}`, "--reason", "measured again")
+		w.run("settle", "--subject", pond, "--predicate", "level", "--type", "number", "--value", "1", "--reason", "measured again")
 	case 3:
 		w.run("alias", fmt.Sprint("Spring ", round), well)
 	}

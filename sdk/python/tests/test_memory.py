@@ -195,11 +195,11 @@ def test_a_memory_is_as_sure_as_any_other_tool(url: str, name: str) -> None:
 @pytest.mark.parametrize(
     ("code", "version", "too_old"),
     [
-        ("unknown_field", "0.9.0", True),
+        ("unknown_field", "0.10.0", True),
         ("method_not_allowed", "0.4.0", True),
-        ("not_found", "0.9.0", False),
-        ("unknown_lens", "0.9.0", False),
-        ("unknown_field", "0.10.0", False),
+        ("not_found", "0.10.0", False),
+        ("unknown_lens", "0.10.0", False),
+        ("unknown_field", "0.11.0", False),
         ("unknown_field", "nightly", False),
         ("forbidden", "0.4.0", False),
     ],

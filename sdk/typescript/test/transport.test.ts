@@ -339,11 +339,11 @@ test("a watch resumes after its last whole event, and does not repeat an answer"
 
 test("an error names the version of a node that is too old for a request", async (t) => {
   for (const [code, version, tooOld] of [
-    ["unknown_field", "0.9.0", true],
+    ["unknown_field", "0.10.0", true],
     ["method_not_allowed", "0.4.0", true],
-    ["not_found", "0.9.0", false],
-    ["unknown_lens", "0.9.0", false],
-    ["unknown_field", "0.10.0", false],
+    ["not_found", "0.10.0", false],
+    ["unknown_lens", "0.10.0", false],
+    ["unknown_field", "0.11.0", false],
     ["unknown_field", "nightly", false],
     ["unknown_field", undefined, false],
     ["forbidden", "0.4.0", false],

@@ -72,7 +72,7 @@ func TestTheManualListsTheVersions(t *testing.T) {
 	}
 }
 
-// The workflow builds that release with an older Go, so it cannot use Release.Build.
+// The workflow builds that release with its own Go, so it cannot use Release.Build.
 func TestTheNightlyWorkflowBuildsThePreviousRelease(t *testing.T) {
 	for _, got := range find(t, ".github/workflows/nightly.yml", `git archive \S+ (\w+)`) {
 		if !strings.HasPrefix(Previous.commit, got) {

@@ -9,7 +9,7 @@ from .errors import APIError
 
 NODE_HEADER = "X-Stemedb-Node"
 
-_OWN_VERSION = (0, 10)
+_OWN_VERSION = (0, 11)
 _NOT_UNDERSTOOD = frozenset(
     {"route_not_found", "method_not_allowed", "unknown_parameter", "unknown_field"}
 )

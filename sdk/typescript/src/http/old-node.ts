@@ -4,7 +4,7 @@ import type { ApiError } from "../errors.js";
 export const NODE_HEADER = "X-Stemedb-Node";
 
 /** The second number of this SDK's version. */
-const OWN_MINOR = 10;
+const OWN_MINOR = 11;
 const NOT_UNDERSTOOD = ["route_not_found", "method_not_allowed", "unknown_parameter", "unknown_field"];
 
 /** Whether a node has refused something that a later version may have added. */
