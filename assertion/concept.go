@@ -65,7 +65,7 @@ type Alias struct {
 	// Removed takes the alias back.
 	Removed bool `json:"removed,omitempty"`
 	// Predicate limits the alias to the values of one predicate, under all of its names. Such an alias
-	// joins no subjects. It needs command format 7.
+	// joins no subjects.
 	Predicate string `json:"predicate,omitempty" constraint:"name"`
 }
 

@@ -48,31 +48,18 @@ func (w *Writer) CreateAPIKey(ctx context.Context, req Request, want v1.KeyReque
 	}
 	key := &assertion.APIKey{ID: id, Revision: 1, Name: want.Name, Role: want.Role, Secret: auth.HashSecret(secret), CreatedAt: w.config.Now(),
 		ExpiresAt: want.ExpiresAt, AgentID: want.AgentID, SubjectPrefix: strings.TrimSuffix(want.SubjectPrefix, "*"), RatePerSecond: want.RatePerSecond, QuotaPerHour: want.QuotaPerHour,
-		MaxClass: want.MaxClass}
+		MaxClass: want.MaxClass, WriteOnly: isWriteOnly(want)}
 	key.SetSources(inNFC(want.Sources))
 
-	write := w.begin(ctx, req)
-	key.WriteOnly, err = write.isWriteOnly(want)
-	if err != nil {
-		return APIKeyChange{}, err
-	}
-	return write.storeAPIKey(key, secret)
+	return w.begin(ctx, req).storeAPIKey(key, secret)
 }
 
-// isWriteOnly says whether a new API key is write-only. That is the default for a supplier's, once all nodes can enforce it.
-func (w *write) isWriteOnly(want v1.KeyRequest) (writeOnly bool, _ error) {
+// isWriteOnly says whether a new API key is write-only. That is the default for a supplier's.
+func isWriteOnly(want v1.KeyRequest) bool {
 	if want.WriteOnly != nil {
-		return *want.WriteOnly, nil
+		return *want.WriteOnly
 	}
-	if want.Role != assertion.RoleWrite || want.Sources == nil {
-		return false, nil
-	}
-
-	err := w.config.Open.With(w.waitContext(), cluster.Consistency{}, func(v View) error {
-		writeOnly = v.Format() >= assertion.WriteOnlyFormat
-		return nil
-	})
-	return writeOnly, err
+	return want.Role == assertion.RoleWrite && want.Sources != nil
 }
 
 // UpdateAPIKey changes the fields of an API key that want has.

@@ -91,7 +91,7 @@ func (w *write) prepareSchema(build func(query.Reader) (*assertion.Schema, error
 			return err
 		}
 
-		if r.View.Format() >= assertion.SchemaChangeFormat && !w.Staged {
+		if !w.Staged {
 			last, err := r.View.LastDescribed(p.Names())
 			if err != nil {
 				return err

@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
@@ -46,23 +46,16 @@ func TestConditionsOnOverlappingNamesFollowTheFormat(t *testing.T) {
 	f := newFixture(t)
 	f.Log = indextest.NewAtVersion(t, now, 7)
 	f.holds(alsoCalled("colour", "hue"), alsoCalled("hue"), onHue)
-	settle := func(subject string) error {
-		_, err := f.Put(t.Context(), ingest.Request{}, settles(subject, "green").If(0))
-		return err
-	}
 
 	logged, err := f.Log.Write(t.Context(), cluster.Caller{}, settles("Alder", "green").If(0))
 	f.must(err)
 	if got := logged.Results[0].Outcome; got != cluster.Outdated {
 		t.Errorf("an entry of format 7 is applied as %s", got)
 	}
-	if got := refusal(settle("Alder")); got != v1.CodeFormatTooLow+" predicate" {
-		t.Errorf("a request in format 7 gives %q", got)
-	}
-	f.must(settle("Birch"))
 
-	f.RaiseFormat(t, 8)
-	f.must(settle("Alder"))
+	f.RaiseFormat(t, floor.Format)
+	_, err = f.Put(t.Context(), ingest.Request{}, settles("Alder", "green").If(0))
+	f.must(err)
 }
 
 func TestARenamingIsAdvisedAgainstOnlyIfItLosesRules(t *testing.T) {

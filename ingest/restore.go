@@ -228,9 +228,6 @@ func (r *restore) add(entry *logEntry, view View, blocks *copiedBlocks, item res
 	case *assertion.Source, *assertion.SourceStatus, *assertion.Label, *assertion.Seeds, *assertion.QuarantineReview, *assertion.Schema:
 		exists, err = view.HasEntryOn(e) // only the newest counts, and the cluster's own is taken to be newer
 	case *assertion.Erasure:
-		if view.Format() < assertion.BesideFormat {
-			e.Beside = nil
-		}
 		exists, err = blocks.adapt(e)
 	case *assertion.Expiry: // only the erasure of a claim could remove the names of the question again
 		exists, err = hasNoClaim(view, e.Thinned)

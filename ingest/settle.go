@@ -33,7 +33,7 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 				}
 			}
 			if adds {
-				return r.CheckCondition(decision.Subject, decision.Predicate)
+				return nil
 			}
 			settled, err = r.SettledAs(assertion.Question{Subject: asked.Subject, Predicate: asked.Predicate})
 			return err
@@ -85,9 +85,6 @@ func (w *write) addBases(s *assertion.Settlements) error {
 		for i := range s.Decisions {
 			decision, _, _, err := r.WithBasis(*s.Settlement(i))
 			if err != nil {
-				return err
-			}
-			if err := r.CheckCondition(decision.Subject, decision.Predicate); err != nil {
 				return err
 			}
 			listed += decision.State().Claims()

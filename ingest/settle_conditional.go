@@ -166,15 +166,7 @@ func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDec
 	var earlierReason string
 	err := w.config.Engine.With(write.waitContext(), query.Options{Scope: write.scope()}, func(r query.Reader) (err error) {
 		undoing, earlierReason, err = r.UndoDecisions(assertion.Question{Subject: named.Subject, Predicate: named.Predicate}, undo.LogIndex)
-		if err != nil {
-			return err
-		}
-		for i := range undoing {
-			if err := r.CheckCondition(undoing[i].Subject, undoing[i].Predicate); err != nil {
-				return err
-			}
-		}
-		return nil
+		return err
 	})
 	if err != nil {
 		return nil, err

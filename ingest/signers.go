@@ -101,9 +101,7 @@ func (w *write) noteFirst(r query.Reader, claim *assertion.Assertion, access cou
 	if access.Refusal != nil {
 		found.refusals[claim] = access.Refusal
 	}
-	if r.View.Format() >= assertion.FirstValueFormat {
-		found.firsts[claim] = &assertion.FirstValue{Checked: r.Index(), Scope: w.scope()}
-	}
+	found.firsts[claim] = &assertion.FirstValue{Checked: r.Index(), Scope: w.scope()}
 
 	q := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
 	if since := w.UnchangedSince; since != nil && *since > 0 && access.UnsetAt > *since && !slices.Contains(found.handedOver, q) {

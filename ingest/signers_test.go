@@ -13,7 +13,6 @@ import (
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/historytest"
-	"github.com/stemedb/stemedb/tests/testkit/indextest"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
 
@@ -83,17 +82,6 @@ func TestTwoKeysInOneBatchRace(t *testing.T) {
 	}
 	if !slices.Equal(codes, []string{"", v1.CodeOtherSigner, "", ""}) {
 		t.Errorf("got %q", codes)
-	}
-}
-
-func TestAnOlderClusterGetsNothingThatItCannotRead(t *testing.T) {
-	for way, set := range waysToSet {
-		f := newFixture(t)
-		f.Log = indextest.NewAtVersion(t, now, assertion.FirstValueFormat-1)
-		first, second := set(f, sets("bob", "sky", "grey", forShop)), set(f, sets("ann", "sky", "blue", forShop))
-		if first != "" || second != v1.CodeOtherSigner || assertion.FormatOf(asSent(f.sent[0])) >= assertion.FirstValueFormat {
-			t.Errorf("%s: got %q and %q, and sent %+v", way, first, second, f.sent)
-		}
 	}
 }
 

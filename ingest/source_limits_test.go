@@ -14,7 +14,6 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
-	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
 const label = "FDA label"
@@ -325,21 +324,18 @@ func TestAnErasureReplacesListedNamesByTheirHashes(t *testing.T) {
 	w.must(err)
 }
 
-func TestASuppliersKeyIsWriteOnlyFromClusterVersion11On(t *testing.T) {
+func TestASuppliersKeyIsWriteOnly(t *testing.T) {
 	mill := &[]string{"mill"}
 	for _, c := range []struct {
-		version   uint16
 		request   v1.KeyRequest
 		writeOnly bool
 	}{
-		{10, v1.KeyRequest{Role: assertion.RoleWrite, Sources: mill}, false},
-		{11, v1.KeyRequest{Role: assertion.RoleWrite, Sources: mill}, true},
-		{11, v1.KeyRequest{Role: assertion.RoleWrite, Sources: mill, WriteOnly: new(false)}, false},
-		{11, v1.KeyRequest{Role: assertion.RoleWriteAndReviewer, Sources: mill}, false},
-		{11, v1.KeyRequest{Role: assertion.RoleWrite, MaxClass: new(assertion.Expert)}, false},
+		{v1.KeyRequest{Role: assertion.RoleWrite, Sources: mill}, true},
+		{v1.KeyRequest{Role: assertion.RoleWrite, Sources: mill, WriteOnly: new(false)}, false},
+		{v1.KeyRequest{Role: assertion.RoleWriteAndReviewer, Sources: mill}, false},
+		{v1.KeyRequest{Role: assertion.RoleWrite, MaxClass: new(assertion.Expert)}, false},
 	} {
 		w := newWatched(t)
-		w.Log = indextest.NewAtVersion(t, now, c.version)
 		made, err := w.CreateAPIKey(t.Context(), ingest.Request{}, c.request)
 		w.must(err)
 

@@ -74,7 +74,7 @@ func (u *floorUpgrade) askVersions(ctx context.Context) (absent []string) {
 				absent = append(absent, name)
 				return
 			}
-			answers = append(answers, floor.Member{Name: name, Voter: server.Suffrage == raft.Voter, Floor: hello.Floor})
+			answers = append(answers, floor.Member{Name: name, Voter: server.Suffrage == raft.Voter, Floor: hello.Floor, Newest: hello.CommandFormat})
 		})
 	}
 	asking.Wait()

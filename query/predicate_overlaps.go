@@ -2,12 +2,10 @@ package query
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
@@ -127,41 +125,4 @@ func overriddenRemedy(d, owner *assertion.Schema, names []string) string {
 		text += ", and it is no longer joined with " + QuoteAll(left)
 	}
 	return text + ", so remove either that description or the alias"
-}
-
-// CheckCondition refuses a conditional decision on a question for which the log would find other decisions than
-// reads do. The condition could then never hold, or withdraw another predicate's decision. That happens only with
-// overlapping descriptions, until the cluster version is raised.
-func (r Reader) CheckCondition(subject, predicate string) error {
-	inLog, err := r.View.NamesInConditions(predicate)
-	if err != nil {
-		return err
-	}
-	inReads, _, err := r.PredicateNames(predicate)
-	if err != nil {
-		return err
-	}
-	if slices.Equal(inLog, inReads) {
-		return nil
-	}
-
-	subjects, err := SubjectField.Joined(r, subject)
-	if err != nil {
-		return err
-	}
-	checked, err := r.View.LastSettlements(subjects, inLog, assertion.EndOfLog())
-	if err != nil {
-		return err
-	}
-	shown, err := r.View.LastSettlements(subjects, inReads, assertion.EndOfLog())
-	if err != nil {
-		return err
-	}
-	if reflect.DeepEqual(checked, shown) {
-		return nil
-	}
-
-	return &fault.Error{Code: v1.CodeFormatTooLow, Field: "predicate",
-		Detail: fmt.Sprintf("several descriptions list a name of %.80q, and the question was decided under such a name", predicate),
-		Fix:    "list each name in only one description, or run `stemectl cluster raise-format`"}
 }

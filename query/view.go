@@ -255,7 +255,6 @@ type QuestionView interface {
 	// LastDescribed returns the log index at which one of some names was last described, or 0.
 	LastDescribed(names []string) (uint64, error)
 	DescriptionsListing(name string) ([]*assertion.Recorded[*assertion.Schema], error)
-	NamesInConditions(predicate string) ([]string, error)
 	// Settlement returns the decision on a question, or nil. SettlementAt returns the one that was
 	// in force at a time.
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)

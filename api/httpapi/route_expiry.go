@@ -63,7 +63,7 @@ func setExpiryRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/cluster/expiry", access: auth.Admin, handler: (*Server).setExpiry,
 		id: "setExpiry", tag: tagCluster, summary: "Let replaced claims expire, or turn that off",
-		description: "What has expired does not come back. Expiry is no erasure, since current values and some old ones stay. It needs cluster version 9.",
+		description: "What has expired does not come back. Expiry is no erasure, since current values and some old ones stay.",
 		body: &bodyDoc{description: "The setting.", media: []string{v1.MediaJSON}, schemas: []string{"ExpiryRequest"},
 			example: `{"seconds":7776000,"subjects":["device/*"]}`},
 		answers: []answerDoc{{http.StatusOK, "The new setting.", v1.MediaJSON, "Expiry"}},

@@ -99,7 +99,7 @@ type ErasureEvent struct {
 	ID     string           `json:"id"`
 	Claims []assertion.Hash `json:"claims,omitempty"`
 	// Beside has one claim that stays for each question of the erased claims, if any does. The answers to those
-	// questions may have changed. It needs cluster version 11.
+	// questions may have changed.
 	Beside []assertion.Hash `json:"beside,omitempty"`
 	// Positions are the positions of other events that were removed or blanked.
 	Positions []string `json:"positions,omitempty"`

@@ -23,13 +23,13 @@ type KeyRequest struct {
 	// sends, whoever has signed. If it is 0 or absent, the default quota applies.
 	QuotaPerHour uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=assertion.MaxKeyQuota"`
 	// Sources are the only sources that the API key may cite, each by its name or its hash. A name that
-	// ends in * is a prefix of names, from cluster version 11 on. It needs the role write.
+	// ends in * is a prefix of names. It needs the role write.
 	Sources *[]string `json:"sources,omitempty" constraint:"minItems=1,maxItems=assertion.MaxKeySources"`
 	// MaxClass is the strongest class that the API key's claims may have. It needs the role write.
 	// Unless such a key lists a source, it may not cite it where a predicate prefers it, record its
 	// editions or replace its description.
 	MaxClass *assertion.SourceClass `json:"max_class,omitempty"`
-	// WriteOnly lets the API key read only what its own writes and imports need. From cluster version 11 on, that is
+	// WriteOnly lets the API key read only what its own writes and imports need. That is
 	// the default for a key with just the role write and a list of sources. With false, such a key reads all sources.
 	WriteOnly *bool `json:"write_only,omitempty"`
 }

@@ -14,6 +14,7 @@
 //   - Data of every released version opens. A node below the floor votes, follows a leader and
 //     applies the log like any other.
 //   - It does not stand for election while a voter of an older version answers. It waits, and says
+//     that the format must be raised. If an older member does not understand the floor, it says
 //     that all nodes must be stopped for the upgrade.
 //   - The format is raised without an operator only if no member of an older version answers. So an
 //     upgraded node can go back for as long as an older one runs beside it.

@@ -11,7 +11,7 @@ import (
 )
 
 // Format is the oldest cluster version that a node serves.
-const Format uint16 = 7
+const Format uint16 = 11
 
 // Serves reports whether a node serves a state of the given cluster version.
 func Serves(format uint16) bool { return format >= Format }
@@ -22,6 +22,8 @@ type Member struct {
 	Voter bool
 	// Floor is the oldest cluster version that its release serves. It is 0 up to version 0.4.
 	Floor uint16
+	// Newest is the newest cluster version that its release understands.
+	Newest uint16
 }
 
 // State is the node's state machine.
@@ -123,8 +125,14 @@ func (g *Gate) remedy() string {
 	}
 
 	var names []string
+	allUnderstandFloor := true
 	for _, m := range older {
 		names = append(names, m.Name)
+		allUnderstandFloor = allUnderstandFloor && Serves(m.Newest)
+	}
+
+	if allUnderstandFloor {
+		return "run `stemectl cluster raise-format` before you upgrade another node, or put this node back on its old version"
 	}
 	return fmt.Sprintf("the version of %s is too old for a rolling upgrade; stop all nodes, upgrade them and start them again, or put this node back on its old version",
 		strings.Join(names, ", "))

@@ -27,6 +27,7 @@ func TestWhatANodeMayDo(t *testing.T) {
 	newer := Member{Name: "newer", Voter: true, Floor: Format + 1}
 	previous := Member{Name: "previous", Voter: true}
 	replica := Member{Name: "replica"}
+	unraised := Member{Name: "unraised", Voter: true, Floor: Format - 1, Newest: Format}
 	old := state{format: Format - 1}
 	for name, c := range map[string]struct {
 		state state
@@ -45,6 +46,8 @@ func TestWhatANodeMayDo(t *testing.T) {
 		"no older version answers": {old, []Member{current, newer}, true, true, "the leader raises the format"},
 		"an older voter":           {old, []Member{current, previous}, false, false, "the version of previous is too old for a rolling upgrade; stop all nodes"},
 		"an older replica":         {old, []Member{replica, current}, true, false, "the version of replica is too old"},
+		"one that could raise it":  {old, []Member{current, unraised}, false, false, "run `stemectl cluster raise-format`"},
+		"and one that could not":   {old, []Member{previous, unraised}, false, false, "stop all nodes"},
 		"both":                     {old, []Member{replica, previous}, false, false, "the version of previous, replica is too old"},
 	} {
 		t.Run(name, func(t *testing.T) {

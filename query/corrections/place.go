@@ -23,12 +23,6 @@ func (p *planner) place() (planned []v1.PlannedClaim, _ error) {
 			Detail: fmt.Sprintf("stating each value for each corrected period takes %d claims, more than %d", n, v1.MaxBatchClaims)}
 	}
 
-	if p.Overrule && p.View.Format() < assertion.AmendsFormat && slices.ContainsFunc(places, p.isPast) {
-		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: "overrule",
-			Detail: "at this cluster version, the correction of another agent's past value would dispute its present one",
-			Fix:    "forget the past value instead, or finish the upgrade by raising the cluster version"}
-	}
-
 	for i := range p.Claims {
 		if err := p.Step(); err != nil {
 			return nil, err
@@ -114,9 +108,7 @@ func (p *planner) inPlaceOf(i int, old *assertion.Claim) v1.PlannedClaim {
 	switch {
 	case staysDenied, given.Qualifiers().Denies:
 	case p.Overrule:
-		if p.View.Format() >= assertion.AmendsFormat {
-			p.amend(&planned, old)
-		}
+		p.amend(&planned, old)
 	case given.List() == "" && !given.Complete(), len(p.Replaces) > 0:
 		p.joinList(&planned, old)
 	}

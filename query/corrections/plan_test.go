@@ -145,16 +145,6 @@ func TestACorrectionTakesThePlaceOfTheClaimThatItNames(t *testing.T) {
 	}
 }
 
-func TestNoAmendmentIsPlannedWhileOlderNodesMayReadIt(t *testing.T) {
-	d := diary{querytest.EmptyAtVersion(t, assertion.AmendsFormat-1), t}
-	const list = `{"stemedb:list":"one"}`
-	wrong := d.draft("Eev", 2, list)
-	d.store(d.draft("Al", 2, list), wrong)
-	if right := d.correct(wrong, "Eve", v1.CorrectRequest{Overrule: true}); assertion.FormatOf(right) >= assertion.AmendsFormat {
-		t.Errorf("it has the metadata %s", right.SourceMetadata)
-	}
-}
-
 func TestAnUpdateKeepsItsOwnDate(t *testing.T) {
 	d := diary{querytest.Empty(t), t}
 	old := d.draft("Al", 4, `{"valid_from":"1990"}`)

@@ -12,7 +12,6 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/remnants"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
-	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 func (c *Cluster) inventory(nodes ...*Node) *client.Writer {
@@ -79,16 +78,4 @@ func TestConditionalWritesOutlastAnErasureAndALogRestore(t *testing.T) {
 	_, err = c.inventory().UnchangedSince(index).Set(ctx, "phone", "holder", "Cy")
 	c.do(err)
 	c.mustHaveHolder("phone", "Cy")
-}
-
-func TestAClusterOfAnOldVersionRefusesAConditionalWrite(t *testing.T) {
-	t.Parallel()
-	c, _ := openRecording(t, versions.V07, stoppedCluster)
-	c.startRecorded()
-
-	_, err := c.inventory().UnchangedSince(0).Set(t.Context(), "phone", "holder", "Ann")
-	if !errors.Is(err, client.Code(v1.CodeFormatTooLow)) {
-		t.Errorf("got %v, want %s", err, v1.CodeFormatTooLow)
-	}
-	c.mustHaveHolder("phone", "")
 }

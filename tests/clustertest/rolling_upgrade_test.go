@@ -120,17 +120,34 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	})
 }
 
-// A cluster of the previous version may still write the floor's format, if nobody has raised it since its own upgrade.
-// It is upgraded like any other, a node can go back, and one raise then leads to the newest format.
-func TestARollingUpgradeOfAClusterAtTheFloor(t *testing.T) {
+// A cluster of the previous version may still write a format below the floor, if nobody has raised it since its own upgrade.
+// An upgraded node then names the missing step, and can go back. After that step, the cluster is upgraded like any other.
+func TestARollingUpgradeOfAClusterBelowTheFloor(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
-	const oldFormat = int(floor.Format)
-	c, _ := openRecording(t, versions.V06, stoppedCluster, "format-raise-after", "0")
+	const atFloor, remedy = int(floor.Format), "stemectl cluster raise-format"
+	c, _ := openRecording(t, versions.V09, stoppedCluster, "format-raise-after", "0")
 	first, current, previous := c.Nodes[0], c.Nodes[0].Binary, BinaryOf(t, versions.Previous, "stemedb")
 	var hashes []assertion.Hash
 	c.startWith(previous, c.Nodes...)
 	c.WaitReady()
+
+	// upgradeTooEarly restarts the first node with the current program, with which it cannot serve yet.
+	upgradeTooEarly := func() {
+		t.Helper()
+		c.Stop(first)
+		c.startWith(current, first)
+		c.waitRefusal(first, remedy)
+	}
+	upgradeTooEarly()
+	c.become(first, previous)
+	c.waitFormat(first, versions.V09.CommandFormat, atFloor)
+	hashes = c.Write(100, 5)
+
+	upgradeTooEarly()
+	c.WaitFor("the format is raised", func() bool { _, err := c.Client(c.Nodes[1]).RaiseFormat(t.Context()); return err == nil })
+	c.WaitReady()
+	c.MustHold(first, client.Consistency{}, hashes)
 
 	// lead restarts a node with a program, and writes while it leads.
 	lead := func(n *Node, program string) {
@@ -146,10 +163,10 @@ func TestARollingUpgradeOfAClusterAtTheFloor(t *testing.T) {
 	for _, n := range c.Nodes {
 		lead(n, current)
 	}
-	c.waitFormat(first, oldFormat, newestFormat)
+	c.waitFormat(first, atFloor, newestFormat)
 
 	lead(first, previous)
-	c.waitFormat(c.Nodes[1], oldFormat, versions.Previous.CommandFormat)
+	c.waitFormat(c.Nodes[1], atFloor, versions.Previous.CommandFormat)
 	c.MustHold(first, client.Consistency{}, hashes)
 
 	lead(first, current)

@@ -219,7 +219,7 @@ func printExpiry(w io.Writer, e *v1.ExpiryResponse) {
 func printWideHolds(w io.Writer, e *v1.Expiry) {
 	if e.WideHolds {
 		shell.Say(w, "The setting keeps the old holds of version 0.8: any import holds all claims of its source, and any alias all questions with its names.")
-		shell.Say(w, "Narrower holds let more claims expire, and need cluster version 10 (stemectl cluster raise-format). To get them, run stemectl cluster expiry off, and then set it again.")
+		shell.Say(w, "Narrower holds let more claims expire. To get them, run stemectl cluster expiry off, and then set it again.")
 	}
 }
 

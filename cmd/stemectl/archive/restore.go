@@ -110,8 +110,6 @@ type restoreRun struct {
 	yes, withKeys bool
 
 	sender *restoring.Sender
-	// format is the cluster version, or 0 if the running cluster does not say.
-	format uint16
 	// newest has the position of the newest entry on each thing of which only that one counts.
 	newest map[string]assertion.Position
 	voids  *assertion.VoidList
@@ -155,9 +153,6 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	}
 	for _, change := range keyChanges {
 		fmt.Fprintln(cmd.ErrOrStderr(), "after the backup, the API key "+change)
-	}
-	if cluster.CommandFormat != nil {
-		r.format = uint16(cluster.CommandFormat.Current)
 	}
 	if err := noteExpiredErasures(cmd, db, view); err != nil {
 		return err
@@ -335,10 +330,6 @@ func (r *restoreRun) add(ctx context.Context, view *index.View, e assertion.Even
 		}
 	case assertion.KindNodeKey, assertion.KindTrust, assertion.KindTruth, assertion.KindClock, assertion.KindHorizon: // the cluster makes its own
 		return nil
-	case assertion.KindErasure:
-		if erasure, ok := entry.(*assertion.Erasure); ok && erasure.Expired != nil && assertion.FormatOf(erasure) > r.format {
-			return nil // noteExpiredErasures has said what to do
-		}
 	case assertion.KindAPIKey: // see addAPIKeys
 		if !r.withKeys {
 			r.done.LeftOut++

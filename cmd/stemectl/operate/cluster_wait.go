@@ -158,8 +158,13 @@ func notAlive(m v1.Member) error {
 
 // belowFloor says what to do about a member that serves no data while the cluster version is below the floor.
 func belowFloor(m v1.Member, format *v1.CommandFormat) error {
-	return fmt.Errorf("%s serves no data, and the cluster still writes command format %d: an upgraded node needs format %d, so stop all nodes, upgrade them and start them again",
-		m.Node, format.Current, floor.Format)
+	remedy := "stop all nodes, upgrade them and start them again"
+	if floor.Serves(uint16(format.Possible)) {
+		remedy = "run `stemectl cluster raise-format`"
+	}
+
+	return fmt.Errorf("%s serves no data, and the cluster still writes command format %d: an upgraded node needs format %d, so %s",
+		m.Node, format.Current, floor.Format, remedy)
 }
 
 // checkViews asks the leader only if every node knows one, because that request would wait for it.

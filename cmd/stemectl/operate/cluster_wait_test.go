@@ -104,12 +104,17 @@ func TestClusterWaitNamesTheDeadMember(t *testing.T) {
 	}
 }
 
-func TestClusterWaitAdvisesToStopAClusterBelowTheFloor(t *testing.T) {
-	view := &v1.Cluster{
-		CommandFormat: &v1.CommandFormat{Current: int(floor.Format) - 1, Possible: int(floor.Format)},
-		Members:       []v1.Member{{Node: "db2", State: "alive", Suffrage: "voter", Recovering: true}},
-	}
-	if err := checkMembers(view, &v1.Autopilot{}); err == nil || !strings.Contains(err.Error(), "stop all nodes") {
-		t.Errorf("got %v, want it to say that all nodes must be stopped", err)
+func TestClusterWaitAdvisesToRaiseTheFormatOnlyWhereThatCanWork(t *testing.T) {
+	for possible, want := range map[int]string{
+		int(floor.Format):     "`stemectl cluster raise-format`",
+		int(floor.Format) - 1: "stop all nodes",
+	} {
+		view := &v1.Cluster{
+			CommandFormat: &v1.CommandFormat{Current: int(floor.Format) - 1, Possible: possible},
+			Members:       []v1.Member{{Node: "db2", State: "alive", Suffrage: "voter", Recovering: true}},
+		}
+		if err := checkMembers(view, &v1.Autopilot{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("where format %d is possible: %v, want it to say %q", possible, err, want)
+		}
 	}
 }

@@ -279,8 +279,8 @@ signer, which allow about 900 writes or 2,000 reads an hour. Admin keys have no 
 
 A write key may cite any source in any class, unless --source or --max-class limits it. A limited key
 needs a source on its list to cite it where a predicate prefers it, to record editions of it, or to
-replace its description. From cluster version 11 on, a key with only the role write and with --source
-is write-only: it reads nothing that other sources say, unless you add --allow-reads.`,
+replace its description. A key with only the role write and with --source is write-only:
+it reads nothing that other sources say, unless you add --allow-reads.`,
 		Example: `  stemectl keys create --name app --role write
   stemectl keys create --name ingest --role write --subjects Semaglutide
   stemectl keys create --name fda-feed --role write --source "FDA label"
@@ -340,10 +340,6 @@ func createAPIKey(a *shell.App, cmd *cobra.Command, want v1.KeyRequest) error {
 	}
 	if checksNoKeys(cmd.Context(), c) {
 		cmd.PrintErrln("warning: this node checks no API keys, so anybody may do everything; to change that, start it with --auth-enabled=true")
-	}
-	if want.Role == assertion.RoleWrite && want.Sources != nil && want.WriteOnly == nil && !key.WriteOnly {
-		cmd.PrintErrf("warning: below cluster version 11, this key can read what other sources say; after stemectl cluster raise-format, "+
-			"run: stemectl keys update %s --allow-reads=false\n", key.ID)
 	}
 
 	err = a.Tell(cmd, key, func(w io.Writer) { sayCreatedAPIKey(w, key) }, func(w io.Writer) { secretTable(w, key) })
