@@ -61,7 +61,6 @@ func (c *Client) Backup(ctx context.Context, o BackupOptions) (*Backup, error) {
 	if o.LogOnly && !o.AfterDigest.IsZero() {
 		query.Set("after_digest", o.AfterDigest.String())
 	}
-	query.Set("separate_erasures", "true") // or a node of version 0.9 puts them into the manifest
 
 	var answer opened
 	if err := c.do(ctx, call{method: http.MethodGet, path: backupPath, query: query, slow: true}, &answer); err != nil {

@@ -346,7 +346,7 @@ func TestExport(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := io.ReadAll(body)
-	if want := "/v1/export?consistency=local&since=7&states=true&subject=a%2A"; err != nil || string(got) != want || c.SeenIndex() != 9 {
+	if want := "/v1/export?consistency=local&since=7&subject=a%2A"; err != nil || string(got) != want || c.SeenIndex() != 9 {
 		t.Errorf("%q, %v, index %d; want %q", got, err, c.SeenIndex(), want)
 	}
 	if err := body.Close(); err != nil {
@@ -368,7 +368,7 @@ func TestAWholeExportAsksForBlocks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := io.ReadAll(body); errors.Join(err, body.Close()) != nil || string(got) != "blocks=true&signed=true&states=true" {
+	if got, err := io.ReadAll(body); errors.Join(err, body.Close()) != nil || string(got) != "signed=true" {
 		t.Errorf("%q, %v", got, err)
 	}
 }
@@ -386,7 +386,7 @@ func TestBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := io.ReadAll(b)
-	if want := "/v1/cluster/backup?after=7&after_term=2&kind=log&separate_erasures=true"; err != nil || string(got) != want {
+	if want := "/v1/cluster/backup?after=7&after_term=2&kind=log"; err != nil || string(got) != want {
 		t.Errorf("%q, %v; want %q", got, err, want)
 	}
 	if b.Endpoint != s.URL || b.Index != 9 || b.Size != 1234 || c.SeenIndex() != 9 {

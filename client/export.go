@@ -33,10 +33,7 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 	if q.Signed {
 		v.Set("signed", "true")
 	}
-	v.Set("states", "true")
-	if q.Subject == "" && q.Predicate == "" {
-		v.Set("blocks", "true")
-	}
+
 	body, err := c.openExport(ctx, v)
 	if err != nil {
 		return nil, err
@@ -56,7 +53,7 @@ func lacksExpired(since uint64, completeFrom string) bool {
 
 func (c *Client) openExport(ctx context.Context, query url.Values) (*ExportBody, error) {
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: query, accept: v1.AcceptExport, slow: true}, &answer); err != nil {
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: query, slow: true}, &answer); err != nil {
 		return nil, err
 	}
 	return &ExportBody{ReadCloser: answer.Body, CompleteFrom: answer.Header.Get(v1.HeaderCompleteFrom)}, nil

@@ -27,8 +27,6 @@ type call struct {
 	method, path, contentType string
 	query                     url.Values
 	body                      []byte
-	// accept, unless it is empty, is the header Accept.
-	accept string
 	// cluster, unless it is empty, is the only cluster that may answer.
 	cluster string
 	// work is the proof of work that the node has asked for.
@@ -66,9 +64,6 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	pulse.ofRequest(req)
 	if k.body != nil {
 		req.Header.Set("Content-Type", k.contentType)
-	}
-	if k.accept != "" {
-		req.Header.Set("Accept", k.accept)
 	}
 	if c.apiKey != "" {
 		req.Header.Set("X-API-Key", c.apiKey)

@@ -35,7 +35,7 @@ func (c *Client) ProveInclusion(ctx context.Context, claim assertion.Hash, size 
 
 // LogRecords opens the leaves and records of one node, for proof.CheckRecords. The caller closes them.
 func (c *Client) LogRecords(ctx context.Context, want Consistency) (io.ReadCloser, error) {
-	v := url.Values{"expired": {"true"}} // without it, a node of 0.9 refuses once claims have expired
+	v := url.Values{}
 	c.freshness(v, want)
 
 	var answer opened

@@ -45,7 +45,7 @@ func TestAWaitingClaimArrivesInQuarantine(t *testing.T) {
 }
 
 func TestWhatEachExportHasOfHiddenClaims(t *testing.T) {
-	f, newest := withHiddenClaims(t), "Accept: "+v1.AcceptExport
+	f, newest := withHiddenClaims(t), "Accept: application/x-ndjson; version=2"
 	for _, c := range []struct {
 		query, header   string
 		version, claims int
@@ -53,11 +53,10 @@ func TestWhatEachExportHasOfHiddenClaims(t *testing.T) {
 		rejectedText    bool
 	}{
 		{"", asRoot, 2, 4, export.LeftOut{}, true},
-		{"?states=true&blocks=true", newest, 2, 4, export.LeftOut{}, true},
-		{"?states=true&blocks=true", asRoot, 1, 3, export.LeftOut{}, true}, // as 0.9 asks
+		{"?states=true&blocks=true", newest, 2, 4, export.LeftOut{}, true}, // as 0.10 asks
+		{"?states=true&blocks=true", asRoot, 2, 4, export.LeftOut{}, true},
 		{"?subject=Kiln", asRoot, 2, 1, export.LeftOut{Waiting: 1}, false},
 		{"?subject=Oven", asRoot, 2, 0, export.LeftOut{Rejected: 2}, false},
-		{"?subject=Oven&states=true", asRoot, 1, 0, export.LeftOut{}, false},
 		{"?subject=Pump", asRoot, 1, 0, export.LeftOut{}, false},
 	} {
 		file := f.do(http.MethodGet, "/v1/export"+c.query, "", asRoot, c.header).Body.Bytes()

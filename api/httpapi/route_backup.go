@@ -30,7 +30,7 @@ func backupRoute() route {
 			{in: inQuery, name: "after_term", schema: `{"type":"integer","minimum":0,"default":0}`, description: "The term of that entry; refused if it is another one here. 0: not checked."},
 			{in: inQuery, name: "after_committed_at", schema: `{"type":"integer","minimum":0,"default":0}`, description: "The commit time of that entry; refused if it is another one here. The backup then records it in the file `.previous.json`. 0: not checked."},
 			{in: inQuery, name: "after_digest", schema: hashSchema, description: "The digest after that entry; refused if the node remembers another one."},
-			{in: inQuery, name: "separate_erasures", schema: `{"type":"boolean","default":false}`, description: "Has no effect: the list of erasures is always in files beside the manifest. A node of version 0.9 needs it for that."},
+			{in: inQuery, name: "separate_erasures", schema: `{"type":"boolean","default":false}`, description: "Has no effect. Clients of version 0.10 send it."},
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The backup. " + v1.HeaderBackupSize + " tells how many bytes there are before compression, 0 if that is not known.", v1.MediaTar, ""}},
 		codes:   append(readCodes(), v1.CodeLogGap, v1.CodeLogUnchanged, v1.CodeOverloaded),
@@ -89,7 +89,7 @@ func (s *Server) backup(c *call) error {
 
 func (q *queryString) backup() BackupRequest {
 	r := BackupRequest{Consistency: q.consistency()}
-	q.flag("separate_erasures", false) // clients send it for nodes of version 0.9
+	q.flag("separate_erasures", false) // only its value is checked
 	switch kind := q.Get("kind"); {
 	case kind == v1.BackupLog:
 		r.Log = true

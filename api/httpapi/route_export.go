@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
@@ -28,8 +27,8 @@ func exportRoute() route {
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Only claims on this subject, or prefix with `*`, under any of its names, and what bears on them."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Only claims on this predicate, under any of its names, and what bears on them."},
 			{in: inQuery, name: "since", schema: `{"type":"integer","minimum":0}`, example: "0", description: "Only what was committed after this log index, such as that of an earlier export. A question that was decided since comes with all its decisions. Erasures and removals since then are included."},
-			{in: inQuery, name: "blocks", schema: `{"type":"boolean","default":false}`, description: "Has no effect. A node of version 0.9 needs it to include the blocks of erasures and rejections."},
-			{in: inQuery, name: "states", schema: `{"type":"boolean","default":false}`, description: "A node of version 0.9 needs it to include the states of decisions. Programs of 0.9 send it, so it keeps the export to version 1 of the format, unless the header Accept is `" + v1.AcceptExport + "`."},
+			{in: inQuery, name: "blocks", schema: `{"type":"boolean","default":false}`, description: "Has no effect. Clients of version 0.10 send it."},
+			{in: inQuery, name: "states", schema: `{"type":"boolean","default":false}`, description: "Has no effect. Clients of version 0.10 send it."},
 			{in: inQuery, name: "signed", schema: `{"type":"boolean","default":false}`, description: "Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file."},
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The lines of an export.", v1.MediaNDJSON, ""}},
@@ -51,8 +50,6 @@ const (
 func (s *Server) export(c *call) error {
 	demand, request, signed := c.query.consistency(), parseExport(&c.query), c.query.flag("signed", false)
 	demand.After, demand.Receipt, request.Version = request.Since, signed, s.config.Version
-	// The programs of 0.9 send states, and fail on the newest version of the format.
-	request.FirstFormat = c.query.Has("states") && !strings.Contains(c.Request().Header.Get("Accept"), v1.AcceptExport)
 	count := func(v View) error {
 		sayCompleteFrom(c, v)
 		s.metrics.queries.WithLabelValues("export").Inc()

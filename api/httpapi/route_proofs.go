@@ -56,7 +56,7 @@ func logRecordsRoute() route {
 		id: "logRecords", summary: "Every leaf of the tree, with the record that this node stores for it",
 		description: "Streams NDJSON: a checkpoint, a line for each leaf and for each record without one, and `{\"end\":true}`. An answer without that line is not whole. It counts as an export while it runs.",
 		params: []paramDoc{{in: inQuery, name: "expired", schema: `{"type":"boolean","default":false}`, example: "true",
-			description: "Changes nothing. Clients of version 0.9 send it."}},
+			description: "Has no effect. Clients of version 0.10 send it."}},
 		answers: []answerDoc{{http.StatusOK, "The lines.", v1.MediaNDJSON, ""}},
 		codes:   []string{v1.CodeOverloaded},
 	})

@@ -89,6 +89,3 @@ const (
 	// MediaClaims is a batch of claims as canonical bytes, each written by assertion.Assertion.AppendLine.
 	MediaClaims = "application/cbor-seq"
 )
-
-// AcceptExport is the value of Accept with which a client says that it reads version 2 of the export format.
-const AcceptExport = MediaNDJSON + "; version=2"

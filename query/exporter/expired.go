@@ -11,7 +11,7 @@ func ExpiredNote(completeFrom string) string {
 // claims before they expired, so it gets none.
 func (x *exportRun) eachHorizon(visit func(assertion.Thinned) error) error {
 	state := x.view.Expiry()
-	if x.FirstFormat || state.Last.Index <= x.Since && state.Imported == 0 {
+	if state.Last.Index <= x.Since && state.Imported == 0 {
 		return nil
 	}
 

@@ -51,8 +51,6 @@ type Request struct {
 	// Since leaves out what was committed up to this log index, except for the earlier decisions on
 	// questions that were decided again.
 	Since uint64
-	// FirstFormat leaves out what needs the newest version of the format, which programs of 0.9 cannot read.
-	FirstFormat bool
 	// Version is that of the software, for the header.
 	Version string
 	// Unsound, if not nil, has every record verified. One that a disk or memory has damaged would
@@ -412,7 +410,7 @@ func (x *exportRun) includesSource(h assertion.Hash, registered bool) (bool, err
 		return true, nil
 	}
 	on := x.Filter
-	on.Source, on.Quarantined = &h, x.hasWaiting()
+	on.Source, on.Quarantined = &h, !x.narrowed()
 	limit := 1
 	if len(x.otherSubjects) > 0 || len(x.predicates) > 1 { // no filter selects several names
 		on.Subject, on.SubjectPrefix, on.Predicate, limit = "", false, "", exportPage

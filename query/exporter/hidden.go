@@ -6,16 +6,13 @@ import "github.com/stemedb/stemedb/assertion"
 // such. A selection may be published, so it only counts them. A transition is in effect whatever a reviewer thinks
 // of it, and is therefore exported even if it is hidden. The exception is a rejected one in a selection.
 
-// hasWaiting reports whether the export has the claims that wait for a review.
-func (x *exportRun) hasWaiting() bool { return !x.FirstFormat && !x.narrowed() }
-
 // withheld reports whether the content defence keeps a claim out of the export.
 func (x *exportRun) withheld(c *assertion.Claim) bool {
 	switch {
 	case x.deprecated[c.Hash]:
 		return true
 	case c.Review == assertion.ReviewPending:
-		return !c.Transition() && !x.hasWaiting()
+		return !c.Transition() && x.narrowed()
 	case c.Review == assertion.ReviewRejected:
 		return !c.Transition() || x.narrowed()
 	}
@@ -55,9 +52,6 @@ func (x *exportRun) noteHidden(c *assertion.Claim) error {
 			return err
 		}
 	}
-	if x.FirstFormat {
-		return nil
-	}
 
 	switch {
 	case c.Commit.Index <= x.Since:
@@ -88,9 +82,7 @@ func (x *exportRun) withholdParent(transition *assertion.Claim) error {
 	}
 
 	x.deprecated[parent.Hash] = true
-	if !x.FirstFormat {
-		x.header.LeftOut.Rejected++
-	}
+	x.header.LeftOut.Rejected++
 	return nil
 }
 

@@ -18,7 +18,7 @@ type removals struct {
 }
 
 // hasRemovals reports whether the export tells what was erased or removed after an earlier one.
-func (x *exportRun) hasRemovals() bool { return x.Since > 0 && !x.FirstFormat }
+func (x *exportRun) hasRemovals() bool { return x.Since > 0 }
 
 func (x *exportRun) findRemovals() error {
 	if !x.hasRemovals() {

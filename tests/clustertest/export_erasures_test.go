@@ -62,11 +62,8 @@ func TestAnErasedSubjectStaysOutAfterEveryKindOfMove(t *testing.T) {
 	c.do(os.WriteFile(table, []byte("name,city\nMara Quist,Kiel\nNils Aho,Turku\n"), 0o600))
 
 	c.expect(n, 0, "", "export", byCommand)
-	files := []string{byCommand, stopped}
-	for _, query := range []string{"", "?states=true"} { // the second is that of the SDKs of 0.9 for Python and TypeScript
-		file, _ := c.exportOverHTTP(query)
-		files = append(files, file)
-	}
+	overHTTP, _ := c.exportOverHTTP("")
+	files := []string{byCommand, stopped, overHTTP}
 	c.Stop(n)
 	if output, exit := offline(c, n, "export", stopped); exit != 0 {
 		t.Fatal(output)

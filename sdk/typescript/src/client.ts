@@ -464,8 +464,7 @@ export class Client {
    * they have expired. Needs an admin API key.
    */
   export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    const whole = { states: true, blocks: true, ...query }; // a node of 0.9 needs these two
-    return this.#file("/v1/export", whole, { ...options, accept: "application/x-ndjson; version=2" }, (headers) => {
+    return this.#file("/v1/export", query ?? {}, options, (headers) => {
       const completeFrom = Number.parseInt(headers.get("X-Stemedb-Complete-From") ?? "0", 10);
       this.#transport.warnings.ofThinned(options)((query?.since ?? 0) < completeFrom);
     });

@@ -33,7 +33,6 @@ class Call:
     fresh: bool = False  # the route takes min_index, and may wait for all that the client has seen
     cluster: str = ""  # unless it is empty, the only cluster that may answer
     scope: str = ""  # unless it is empty, what the subjects begin with that the answer may tell of
-    accept: str = ""  # unless it is empty, the header Accept
 
     @property
     def erases(self) -> bool:
@@ -64,8 +63,6 @@ class Call:
         headers = dict(self.proof)
         if self.body is not None:
             headers["Content-Type"] = self.content_type
-        if self.accept:
-            headers["Accept"] = self.accept
         if api_key:
             headers["X-API-Key"] = api_key
         if self.cluster:

@@ -623,18 +623,8 @@ class Reads:
             complete_from = reply.headers.get("x-stemedb-complete-from")
             await _save_export(node, reply, partial)
 
-        query = {
-            "subject": subject,
-            "predicate": predicate,
-            "since": since,
-            "states": True,  # a node of 0.9 needs these two
-            "blocks": True,
-            **options,
-        }
-        call = Call(
-            "GET", "/v1/export", query, fresh=True, accept="application/x-ndjson; version=2"
-        )
-        await self._download(call, path, save)
+        query = {"subject": subject, "predicate": predicate, "since": since, **options}
+        await self._download(Call("GET", "/v1/export", query, fresh=True), path, save)
 
         if complete_from:
             Gaps().note({"thinned": int(since or 0) < int(complete_from.partition(".")[0])})

@@ -43,8 +43,6 @@ export interface Call extends CallOptions {
   query?: object;
   /** JSON text. */
   body?: string;
-  /** The header `Accept`. */
-  accept?: string;
   /** Not idempotent: repeat it only if it certainly had no effect. */
   once?: boolean;
   /** Makes a read wait for all that the client has seen. Its route must take `min_index`. */
@@ -326,7 +324,6 @@ export class Transport {
     const { apiKey, headers: extra } = this.#options;
     const headers = new Headers(typeof extra === "function" ? extra() : extra);
     if (apiKey) headers.set("X-API-Key", apiKey.trim());
-    if (call.accept) headers.set("Accept", call.accept);
     if (call.body !== undefined) headers.set("Content-Type", "application/json");
     if (work) {
       headers.set("X-PoW-Nonce", String(work.nonce));
