@@ -70,23 +70,6 @@ func ParseKeys(recipients []string, identityFile string) (k Keys, err error) {
 type encryptedStore struct {
 	Store
 	keys Keys
-	// plainErasures leaves the lists of erasures in new backups unencrypted.
-	plainErasures bool
-}
-
-// encryptedErasuresFormat is the cluster version from which no node of version 0.9, which takes an encrypted list of
-// erasures for damage, has to read a new backup.
-const encryptedErasuresFormat = 11
-
-// ForFormat returns a store from OpenStore that writes backups as a given cluster version needs them.
-func ForFormat(store Store, format uint16) Store {
-	s, ok := store.(encryptedStore)
-	if !ok {
-		return store
-	}
-
-	s.plainErasures = format < encryptedErasuresFormat
-	return s
 }
 
 // isContent reports whether a file of a backup is one that may be encrypted.
@@ -120,7 +103,7 @@ func (s encryptedStore) Create(ctx context.Context, at time.Time) (Destination, 
 	if err != nil || len(s.keys.recipients) == 0 {
 		return destination, err
 	}
-	return &encryptingDestination{Destination: destination, recipients: s.keys.recipients, plainErasures: s.plainErasures}, nil
+	return &encryptingDestination{Destination: destination, recipients: s.keys.recipients}, nil
 }
 
 // Open implements Store.
@@ -131,9 +114,8 @@ func (s encryptedStore) Open(ctx context.Context, name string) fs.FS {
 // encryptingDestination encrypts what is put into a destination, and adds the checksums of the encrypted files.
 type encryptingDestination struct {
 	Destination
-	recipients    []age.Recipient
-	plainErasures bool
-	stored        []File
+	recipients []age.Recipient
+	stored     []File
 }
 
 // Put implements Sink.
@@ -143,7 +125,7 @@ func (s *encryptingDestination) Put(ctx context.Context, name string, content []
 			return err
 		}
 	}
-	if !isContent(name) || s.plainErasures && isErasureFile(name) {
+	if !isContent(name) {
 		return s.Destination.Put(ctx, name, content)
 	}
 	out, err := encrypt(content, s.recipients)

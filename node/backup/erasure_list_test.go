@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
@@ -57,14 +59,39 @@ func ofVersion2(t *testing.T, m Metadata) fstest.MapFS {
 	return files
 }
 
-func TestErasuresAreEncryptedFromFormat11On(t *testing.T) {
+// withPlainErasures writes encrypted backups as releases did below cluster version 11, with an unencrypted list of erasures.
+type withPlainErasures struct{ Store }
+
+func (s withPlainErasures) Create(ctx context.Context, at time.Time) (Destination, error) {
+	destination, err := s.Store.Create(ctx, at)
+	if err != nil {
+		return nil, err
+	}
+	return plainErasures{destination.(*encryptingDestination)}, nil
+}
+
+type plainErasures struct{ *encryptingDestination }
+
+func (d plainErasures) Put(ctx context.Context, name string, content []byte) error {
+	if isErasureFile(name) {
+		return d.Destination.Put(ctx, name, content)
+	}
+	return d.encryptingDestination.Put(ctx, name, content)
+}
+
+func TestErasuresAreEncryptedAndOlderPlainOnesAreRead(t *testing.T) {
 	suite.NoRace(t, suite.MuchData)
 	file, recipient := identity(t)
 	for format, want := range map[uint16]error{10: nil, 11: ErrEncrypted} {
 		for _, size := range []int{100, SegmentBytes - 1, SegmentBytes, SegmentBytes + 1} {
 			m, dir := full(7), t.TempDir()
 			m.Erasures = [][]byte{noise(1, size-2*4-9), noise(2, 9)}
-			f := added(t, ForFormat(openStore(t, dir, parseKeys(t, []string{recipient}, "")), format), m, Options{})
+			store := openStore(t, dir, parseKeys(t, []string{recipient}, ""))
+			if format == 10 {
+				store = withPlainErasures{store}
+			}
+
+			f := added(t, store, m, Options{})
 			if got := f.Metadata; got.Erasures != nil || got.ErasureCount != 2 || got.FormatVersion != erasureListVersion {
 				t.Errorf("version %d holds %d of %d records", got.FormatVersion, len(got.Erasures), got.ErasureCount)
 			}

@@ -354,15 +354,10 @@ func (b *Backups) extendChain(ctx context.Context, throttled bool) error {
 		return err
 	}
 
-	store, err := b.storeForWriting(ctx)
-	if err != nil {
-		return err
-	}
-
 	source := func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
 		return b.Source.WriteLog(ctx, r, sink, throttled)
 	}
-	taken, err := backup.ExtendChain(ctx, store, all, b.Source.ClusterID(), source)
+	taken, err := backup.ExtendChain(ctx, b.Schedule.Store, all, b.Source.ClusterID(), source)
 	if errors.Is(err, cluster.ErrLogUnchanged) {
 		return nil
 	}
@@ -464,20 +459,8 @@ func (b *Backups) inspectNewest(all []backup.Found) error {
 	return nil
 }
 
-// storeForWriting returns the store as the cluster version lets it be written.
-func (b *Backups) storeForWriting(ctx context.Context) (backup.Store, error) {
-	view, err := b.Source.Read(ctx, cluster.Consistency{Level: cluster.Local})
-	if err != nil {
-		return nil, err
-	}
-	return backup.ForFormat(b.Schedule.Store, view.Format()), view.Close()
-}
-
 func (b *Backups) takeFull(ctx context.Context, extra bool) (backup.Found, error) {
-	store, err := b.storeForWriting(ctx)
-	if err != nil {
-		return backup.Found{}, err
-	}
+	store := b.Schedule.Store
 	if extra {
 		store = backup.MarkExtra(store)
 	}

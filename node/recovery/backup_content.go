@@ -228,7 +228,7 @@ func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (
 	if at.ClusterID == "" {
 		return taken, fmt.Errorf("node %s has never been part of a cluster: there is nothing to back up", node)
 	}
-	store = backup.ForFormat(store, full.Format())
+
 	source := func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
 		content, err := full.content(ctx, data.logs, r)
 		if err != nil {

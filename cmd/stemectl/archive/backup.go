@@ -135,19 +135,13 @@ func createBackup(a *shell.App, cmd *cobra.Command, into *backupLocation, logOnl
 	}
 	defer c.Close()
 	source := backupSource(cmd, c, want)
-	if !logOnly && len(into.recipients) == 0 {
+	if !logOnly {
 		return backup.TakeFull(store, source)
 	}
 
 	running, err := a.Cluster(cmd)
 	if err != nil {
 		return backup.Taken{}, err
-	}
-	if running.CommandFormat != nil {
-		store = backup.ForFormat(store, uint16(running.CommandFormat.Current))
-	}
-	if !logOnly {
-		return backup.TakeFull(store, source)
 	}
 	return backup.TakeLog(cmd.Context(), store, running.ClusterID, source, func(what string) {
 		if !a.Brief(cmd) { // the summary says which kind it is, and why
