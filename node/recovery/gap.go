@@ -15,19 +15,13 @@ import (
 const (
 	// highestStart leaves room below 2^53, up to which JavaScript and Prometheus keep whole numbers exact.
 	highestStart = 1<<53 - 1<<48
-	// wideIndexFormat is the first cluster version whose nodes all take indexes above 2^48. Below it, a node may go back
-	// to version 0.9, so the time is counted in tens of microseconds.
-	wideIndexFormat = 11
 	// leastSkip is what is skipped at least if the clock is behind.
 	leastSkip = 1 << 32
 )
 
-// nextStart returns the index at which a new cluster begins, given its version. known are indexes that have been used.
-func nextStart(now time.Time, format uint16, known []uint64) (uint64, error) {
+// nextStart returns the index at which a new cluster begins. known are indexes that have been used.
+func nextStart(now time.Time, known []uint64) (uint64, error) {
 	start := uint64(max(now.UnixMicro(), 0))
-	if format < wideIndexFormat {
-		start /= 10
-	}
 	if start > highestStart {
 		return 0, fmt.Errorf("the clock says %s, and a new cluster takes its log indexes from it: correct the clock", now.UTC().Format(time.RFC3339))
 	}
@@ -40,9 +34,9 @@ func nextStart(now time.Time, format uint16, known []uint64) (uint64, error) {
 	return start, nil
 }
 
-// skipIndexes makes the gap between the state of a cluster, and the new cluster that will have the given version.
-func skipIndexes(state *fsm.FSM, clusterID string, format uint16, known ...uint64) error {
-	start, err := nextStart(time.Now(), format, append(known, state.AppliedIndex()))
+// skipIndexes makes the gap between the state of a cluster and the new cluster.
+func skipIndexes(state *fsm.FSM, clusterID string, known ...uint64) error {
+	start, err := nextStart(time.Now(), append(known, state.AppliedIndex()))
 	if err != nil {
 		return err
 	}

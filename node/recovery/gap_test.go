@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/node/identity"
 )
 
@@ -13,22 +12,20 @@ func TestANewClusterStartsAboveEveryUsedIndex(t *testing.T) {
 	now := time.UnixMicro(micros)
 	for name, tc := range map[string]struct {
 		now         time.Time
-		format      uint16
 		known       []uint64
 		least, most uint64
 	}{
-		"the time":               {now, 11, []uint64{7, micros - 1}, micros, micros},
-		"version 0.9 may return": {now, 10, []uint64{7}, micros / 10, 1 << 48},
-		"a clock that is behind": {now, 11, []uint64{micros + 5, 7}, micros + leastSkip, micros + 3*leastSkip},
-		"no clock":               {time.Unix(-1, 0), 11, []uint64{7}, leastSkip, 3 * leastSkip},
-		"an impossible index":    {now, 11, []uint64{1 << 60}, micros, micros},
+		"the time":               {now, []uint64{7, micros - 1}, micros, micros},
+		"a clock that is behind": {now, []uint64{micros + 5, 7}, micros + leastSkip, micros + 3*leastSkip},
+		"no clock":               {time.Unix(-1, 0), []uint64{7}, leastSkip, 3 * leastSkip},
+		"an impossible index":    {now, []uint64{1 << 60}, micros, micros},
 	} {
-		if start, err := nextStart(tc.now, tc.format, tc.known); err != nil || start < tc.least || start > tc.most {
+		if start, err := nextStart(tc.now, tc.known); err != nil || start < tc.least || start > tc.most {
 			t.Errorf("%s: %d, %v", name, start, err)
 		}
 	}
 
-	if start, err := nextStart(now.AddDate(300, 0, 0), 11, nil); err == nil {
+	if start, err := nextStart(now.AddDate(300, 0, 0), nil); err == nil {
 		t.Errorf("a clock far ahead gives %d", start)
 	}
 }
@@ -39,7 +36,7 @@ func TestARecoveryThatWasKilledAfterItsGapLosesNoLog(t *testing.T) {
 	succeed(t, err)
 	state, err := cfg.openState()
 	succeed(t, err)
-	succeed(t, skipIndexes(state, restored.ClusterID, fsm.FormatVersion), state.Close())
+	succeed(t, skipIndexes(state, restored.ClusterID), state.Close())
 
 	r, err := Recover(cfg, true)
 	if err != nil || r.LogLost || identity.Peek(cfg.DataDir).ClusterID != r.NewClusterID {

@@ -227,7 +227,7 @@ func (r *Report) skipIndexes(data *stoppedNode) error {
 	for _, other := range r.Others {
 		known = append(known, other.LastIndex)
 	}
-	return skipIndexes(data.state, cmp.Or(data.who.Get().ClusterID, r.ClusterID), data.state.Format(), known...)
+	return skipIndexes(data.state, cmp.Or(data.who.Get().ClusterID, r.ClusterID), known...)
 }
 
 // beginAfterState makes a snapshot of the state what a new log begins after.

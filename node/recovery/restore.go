@@ -277,7 +277,7 @@ func (r *RestoreRequest) restoreWithLater(ctx context.Context, cfg *Config, b *b
 	if err != nil {
 		return nil, point, err
 	}
-	if err := skipIndexes(state, point.ClusterID, fsm.FormatVersion, usedIndexes(b, former)...); err != nil {
+	if err := skipIndexes(state, point.ClusterID, usedIndexes(b, former)...); err != nil {
 		return nil, point, err
 	}
 
