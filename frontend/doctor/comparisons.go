@@ -21,10 +21,9 @@ func Reported(m v1.Member) bool {
 	return m.State == "alive" && m.AppliedIndex > 0
 }
 
-// Compared tells whether a member's DigestAgrees is the result of a comparison. Nodes up to version 0.6
-// do not say so, but show no applied index for a member that has never reported.
+// Compared tells whether a member's DigestAgrees is the result of a comparison.
 func Compared(m v1.Member) bool {
-	return Reported(m) && !m.DigestUnknown && m.AppliedIndex > 0
+	return Reported(m) && !m.DigestUnknown
 }
 
 // Uncompared tells whether a member takes part in the cluster without its state being compared.

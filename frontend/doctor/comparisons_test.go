@@ -20,7 +20,7 @@ func TestACheckWithoutDataIsUnknown(t *testing.T) {
 	}{
 		"reports have stopped":     {func(_ []Sighting, m *v1.Member) { m.ReportsMissing = true }, "digest", "n1 has no recent report"},
 		"a follower misses them":   {func(s []Sighting, _ *v1.Member) { s[2].Cluster.Members[0].ReportsMissing = true }, "digest", "n3 has no recent report"},
-		"version 0.6 without UDP":  {func(_ []Sighting, m *v1.Member) { m.AppliedIndex = 0 }, "digest", "no recent report"},
+		"it has never reported":    {func(_ []Sighting, m *v1.Member) { m.AppliedIndex, m.DigestUnknown = 0, true }, "digest", "no recent report"},
 		"only Raft reaches it":     {func(_ []Sighting, m *v1.Member) { m.State, m.Reachable = "dead", new(true) }, "digest", "no recent report"},
 		"it is far behind":         {func(_ []Sighting, m *v1.Member) { m.DigestUnknown, m.Recovering = true, true }, "digest", "too far"},
 		"no version":               {func(_ []Sighting, m *v1.Member) { m.Version = "" }, "versions", "not heard"},

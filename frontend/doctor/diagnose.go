@@ -413,7 +413,7 @@ func failedAt(seen []Sighting, m v1.Member) bool {
 // format says whether the cluster version is waiting to be raised.
 func (d *Diagnosis) format(f *v1.CommandFormat) {
 	if f == nil {
-		return // an older node
+		return
 	}
 	if f.Possible == 0 {
 		d.unknown("format", "", "start the members that are missing, or remove them", "the cluster writes command format %d, but not every member has told which ones it understands", f.Current)

@@ -42,9 +42,8 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 			return err
 		}
 
-		incomplete := got.Incomplete || got.Truncated && !got.Expired // a node of 0.9 marks only the latter
 		switch {
-		case incomplete && !shell.AcceptsLoss(cmd):
+		case got.Incomplete && !shell.AcceptsLoss(cmd):
 			return &gaps.Loss{Detail: "the file would lack changes, because more has changed than a diff can compare, or the history at its end has expired",
 				Instead: "narrow it with --subject and --predicate, give a later --to, read the whole table again"}
 		case got.Expired:

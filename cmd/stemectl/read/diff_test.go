@@ -58,7 +58,7 @@ func TestAFileOfChangesHasThemAllOrFails(t *testing.T) {
 	if err != nil || strings.Count(got, "\n") != v1.MaxLimit+2 || !strings.HasSuffix(got, ",Pump,10000000,+a\tb,tied,,\n") {
 		t.Errorf("the file ends with %q, %v", got[len(got)-100:], err)
 	}
-	if _, err := write(v1.DiffResponse{Truncated: true}); err == nil || !strings.Contains(err.Error(), "would lack changes") {
+	if _, err := write(v1.DiffResponse{Truncated: true, Incomplete: true}); err == nil || !strings.Contains(err.Error(), "would lack changes") {
 		t.Errorf("a truncated diff gives %v", err)
 	}
 }

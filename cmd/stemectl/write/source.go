@@ -275,17 +275,14 @@ func printImpact(w io.Writer, answer *v1.ImpactResponse) {
 	if answer.Scopes > 1 {
 		shell.Row(w, "scopes", answer.Scopes)
 	}
-	shell.Row(w, "answers", fmt.Sprintf("%s%d of %d depend on it", atLeast(answer), answer.Changed, compared(answer)))
+	shell.Row(w, "answers", fmt.Sprintf("%s%d of %d depend on it", atLeast(answer), answer.Changed, answer.Compared))
 	if answer.Truncated {
 		shell.Row(w, "truncated", "there are more claims than were read, so the counts are lower bounds")
 	}
 }
 
-// compared and atLeast also read the response of an older node, which compares only the questions that it lists.
-func compared(got *v1.ImpactResponse) int { return max(got.Compared, len(got.Questions)) }
-
 func atLeast(got *v1.ImpactResponse) string {
-	if got.Truncated || got.MoreQuestions && got.Compared == 0 {
+	if got.Truncated {
 		return "at least "
 	}
 	return ""

@@ -101,14 +101,14 @@ func sayRegistration(w io.Writer, s *v1.Source) {
 
 func sayImpact(w io.Writer, got *v1.ImpactResponse) {
 	shell.Say(w, "The source has %s%s by %s. Without it, %s%d of %s would change.",
-		atLeast(got), table.Count(got.Claims, "claim"), table.Count(got.Agents, "agent"), atLeast(got), got.Changed, table.Count(compared(got), "answer"))
+		atLeast(got), table.Count(got.Claims, "claim"), table.Count(got.Agents, "agent"), atLeast(got), got.Changed, table.Count(got.Compared, "answer"))
 	if got.Derived > 0 {
 		shell.Say(w, "Other sources have derived %s from it.", table.Count(got.Derived, "claim"))
 	}
 	if got.Scopes > 1 {
 		shell.Say(w, "Its claims are in %d scopes.", got.Scopes)
 	}
-	if atLeast(got) != "" {
+	if got.Truncated {
 		shell.Say(w, "It has too many claims to compare all answers, so the real numbers may be higher.")
 	}
 }

@@ -14,30 +14,26 @@ NOTES = {
     "2 cells rest on only the newest 100000 claims": "truncated",
     '"milk has expired" has no answer in any column': "",
 }
-READERS: dict[str, Callable[[Client, Path, bool | None], object]] = {
-    "rows": lambda db, _, strict: list(db.rows(strict=strict)),
-    "to_pandas": lambda db, _, strict: db.table(strict=strict).to_pandas(),
-    "to_arrow": lambda db, _, strict: db.table().to_arrow(strict=strict),
-    "save_table": lambda db, folder, strict: db.save_table(folder / "table.csv", strict=strict),
+READERS: dict[str, Callable[[Client, bool | None], object]] = {
+    "rows": lambda db, strict: list(db.rows(strict=strict)),
+    "to_pandas": lambda db, strict: db.table(strict=strict).to_pandas(),
+    "to_arrow": lambda db, strict: db.table().to_arrow(strict=strict),
 }
 
 
 @pytest.mark.parametrize("strict", [None, False])
 @pytest.mark.parametrize("note", NOTES)
 @pytest.mark.parametrize("reader", READERS)
-def test_readers_of_a_table(
-    fake: FakeNodes, tmp_path: Path, reader: str, note: str, strict: bool | None
-) -> None:
+def test_readers_of_a_table(fake: FakeNodes, reader: str, note: str, strict: bool | None) -> None:
     lines = [{"header": {"columns": [], "index": 1}}, {"end": {"total": 0, "notes": [note]}}]
     body = "".join(json.dumps(line) + "\n" for line in lines)
 
-    with Client(fake.play(Answer(body, headers={"X-Stemedb-Note": json.dumps(note)}))) as db:
+    with Client(fake.play(Answer(body))) as db:
         if NOTES[note] and strict is None:
             with pytest.raises(StemeDBError, match=f"{NOTES[note]}.*strict=False"):
-                READERS[reader](db, tmp_path, strict)
-            assert not list(tmp_path.iterdir())
+                READERS[reader](db, strict)
         else:
-            READERS[reader](db, tmp_path, strict)
+            READERS[reader](db, strict)
 
 
 def test_claims_warn_once(fake: FakeNodes, caplog: pytest.LogCaptureFixture) -> None:

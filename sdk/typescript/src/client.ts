@@ -3,7 +3,7 @@ import { correct } from "./http/correction.js";
 import { readPages } from "./http/pages.js";
 import { findSource } from "./http/source-name.js";
 import { sourceReportOf } from "./http/source-report.js";
-import { notesOfFile, refuseGaps, tableLines } from "./http/table.js";
+import { refuseGaps, tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
 import { type Change, watch } from "./http/watch.js";
 import type { SignedClaim } from "./signing/claim.js";
@@ -320,10 +320,7 @@ export class Client {
    * lose a value and `strict` is not false.
    */
   tableFile(query: Query<"/v1/table">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    return this.#file("/v1/table", query, options, (headers) => {
-      // A node of 0.9 sends such a file.
-      if (query.strict !== false) refuseGaps({ notes: notesOfFile(headers) }, query.format !== "csv");
-    });
+    return this.#file("/v1/table", query, options);
   }
 
   /** How many answers have each verdict, in total and by predicate. With `by`, also for each group of rows. */
@@ -518,8 +515,8 @@ export class Client {
   #file(
     path: string,
     query: object,
-    options: Omit<Call, "path"> | undefined,
-    onOpen: (headers: Headers) => void,
+    options: CallOptions | undefined,
+    onOpen?: (headers: Headers) => void,
   ): AsyncGenerator<Uint8Array> {
     return this.#transport.stream({ ...options, path, ...this.#fresh(query) }, undefined, onOpen);
   }

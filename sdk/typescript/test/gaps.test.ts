@@ -9,8 +9,6 @@ async function warningsOf(t: TestContext, notes: string[], read: (db: Client) =>
   const url = await serve(t, async (request, response) => {
     const next_cursor = request.url?.includes("cursor") ? undefined : "1";
     response.setHeader("X-Stemedb-Complete-From", request.url?.startsWith("/v1/export") ? "7.2" : []);
-    const quoted = notes.map((note) => JSON.stringify(note));
-    response.setHeader("X-Stemedb-Note", request.url?.includes("format=csv") ? quoted : []);
     response.end(`${JSON.stringify({ assertions: [], thinned: [{}], next_cursor, end: { notes, next_cursor } })}\n`);
   });
 
@@ -19,21 +17,16 @@ async function warningsOf(t: TestContext, notes: string[], read: (db: Client) =>
   return warnings;
 }
 
-test("the rows and the files of a table fail at a mark, unless strict is false", async (t) => {
+test("the rows of a table fail at a mark, unless strict is false", async (t) => {
   const other = '"milk has expired", "tea" has no answer in any column';
   const marked = [
     "1 cell is empty because its history at that time has expired",
     "2 cells rest on only the newest 100000 claims",
   ];
-  const readers = (query: { strict?: boolean }) => [
-    (db: Client) => db.rows(query),
-    (db: Client) => db.tableFile({ ...query, format: "csv" }),
-  ];
-  for (const read of readers({})) {
-    for (const note of marked) await assert.rejects(warningsOf(t, [other, note], read), { code: "incomplete_table" });
-    assert.deepEqual(await warningsOf(t, [other], read), []);
-  }
-  for (const read of readers({ strict: false })) assert.deepEqual(await warningsOf(t, marked, read), []);
+  const strictly = (db: Client) => db.rows({});
+  for (const note of marked) await assert.rejects(warningsOf(t, [other, note], strictly), { code: "incomplete_table" });
+  assert.deepEqual(await warningsOf(t, [other], strictly), []);
+  assert.deepEqual(await warningsOf(t, marked, (db) => db.rows({ strict: false })), []);
 });
 
 test("claims and exports warn that some have expired", async (t) => {

@@ -356,11 +356,9 @@ class Reads:
         )
 
         async def save(node: str, reply: Reply, partial: Path) -> None:
-            notes = [ast.literal_eval(note) for note in reply.headers.get_list("X-Stemedb-Note")]
-            if strict is not False:  # a node of 0.9 sends such a file
-                refuse_gaps(notes, typed=extension != "csv")
-
             await _save(node, reply, partial)
+
+            notes = [ast.literal_eval(note) for note in reply.headers.get_list("X-Stemedb-Note")]
             for note in notes:
                 if note.startswith("cells changed"):
                     warnings.warn(note, stacklevel=2)

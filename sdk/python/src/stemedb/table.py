@@ -123,15 +123,13 @@ class Table:
         return data
 
 
-def refuse_gaps(notes: Iterable[str], expired: bool = False, *, typed: bool = False) -> None:
-    """Raise if the marks of a table say that its rows, or a file of it, lack values."""
+def refuse_gaps(notes: Iterable[str], expired: bool = False) -> None:
+    """Raise if the marks of a table say that its rows lack values."""
     for note in notes:
         if note.endswith("has expired"):
             raise _loss(note, "ask about a later time")
         if _TRUNCATED_NOTE.search(note):
             raise _loss(f"it is truncated: {note}", "narrow the request")
-        if typed and note.startswith("cells that do not fit"):
-            raise _loss(note, "save it as CSV, which keeps them")
     if expired:
         raise _loss("the history of some rows has expired", "ask about a later time")
 

@@ -16,13 +16,12 @@ export async function* tableLines(body: ByteSource): AsyncGenerator<Schemas["Tab
   throw new StemeDBError("incomplete_table", "the table is incomplete: the answer broke off before its end; ask again");
 }
 
-/** Throws if the marks of a table say that its rows, or a file of it, lack values. */
-export function refuseGaps({ expired, notes = [] }: Partial<Schemas["TableEnd"]>, typed = false): void {
+/** Throws if the marks of a table say that its rows lack values. */
+export function refuseGaps({ expired, notes = [] }: Partial<Schemas["TableEnd"]>): void {
   // Names may stand anywhere in a note but at its end.
   for (const note of notes) {
     if (note.endsWith("has expired")) throw loss(note, "ask about a later time");
     if (/only the newest \d+ claims$/.test(note)) throw loss(`it is truncated: ${note}`, "narrow the request");
-    if (typed && note.startsWith("cells that do not fit")) throw loss(note, "ask for CSV, which keeps them");
   }
   if (expired) throw loss("the history of some rows has expired", "ask about a later time");
 }
@@ -30,10 +29,4 @@ export function refuseGaps({ expired, notes = [] }: Partial<Schemas["TableEnd"]>
 function loss(detail: string, instead: string): StemeDBError {
   const fix = `${instead}, or accept the loss with strict: false`;
   return new StemeDBError("incomplete_table", `the table is incomplete: ${detail}; ${fix}`);
-}
-
-/** The notes that a file has in its headers. */
-export function notesOfFile(headers: Headers): string[] {
-  const quoted = headers.get("X-Stemedb-Note")?.match(/"(?:[^"\\]|\\.)*"/g) ?? [];
-  return quoted.map((note) => note.slice(1, -1));
 }
