@@ -88,7 +88,7 @@ func TestANodeWithoutItsDataFoundsNoOtherCluster(t *testing.T) {
 		}
 		// While it founds one, the others must not take that for a cluster of older versions.
 		n.founder.founding.Store(true)
-		if hello, err := n.rpc.Hello(t.Context(), transport.HelloRequest{}); err != nil || !hello.HasState || !hello.MemberIDs {
+		if hello, err := n.rpc.Hello(t.Context(), transport.HelloRequest{}); err != nil || !hello.HasState {
 			t.Errorf("while it founds a cluster it says %+v, %v", hello, err)
 		}
 	})

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/stemedb/stemedb/index"
@@ -44,9 +43,6 @@ func (s *memberSurvey) SearchAudit(ctx context.Context, name string, request []b
 	answer, err := s.ask(ctx, name, request)
 	if err != nil {
 		return nil, fmt.Errorf("it has not answered: %w", err)
-	}
-	if len(answer.Audit) == 0 {
-		return nil, errors.New("its version cannot search its audit log; upgrade it, or read its own /v1/audit/queries")
 	}
 	return answer.Audit, nil
 }

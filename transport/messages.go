@@ -92,9 +92,10 @@ type HelloResponse struct {
 	LastLog       uint64 `cbor:"15,keyasint,omitempty"`
 	LeaderSilence uint32 `cbor:"16,keyasint,omitempty"`
 	// MemberID is the answering node's id among the members, empty if that is its
-	// name. MemberIDs is always true. An empty node of version 0.9 does not ask to join without it.
-	MemberID  string `cbor:"17,keyasint,omitempty"`
-	MemberIDs bool   `cbor:"18,keyasint,omitempty"`
+	// name.
+	MemberID string `cbor:"17,keyasint,omitempty"`
+	// The number 18 is reserved, because version 0.10 sends a boolean under it.
+
 	// Remembers is how far the asking member had come, as the answering one knows it.
 	Remembers *Memory `cbor:"19,keyasint,omitempty"`
 	// Process is the random number of the answering process, Uptime for how many
@@ -106,17 +107,17 @@ type HelloResponse struct {
 	Twin string `cbor:"22,keyasint,omitempty"`
 	// ReadReplica says that NonVoter is the node's setting, and not the result of a demotion.
 	ReadReplica bool `cbor:"23,keyasint,omitempty"`
-	// Clock is what its clock says, unix milliseconds; 0 from an older node.
+	// Clock is what its clock says, unix milliseconds.
 	Clock int64 `cbor:"30,keyasint,omitempty"`
 	// Room is how many bytes of a snapshot its disk has room for; nil if that is not known.
 	Room *uint64 `cbor:"31,keyasint,omitempty"`
 	// PurgeIndex is the log index of the newest erasure that it has applied.
 	PurgeIndex uint64 `cbor:"40,keyasint,omitempty"`
-	// Syncs is empty from an older node.
+	// Syncs is how fast its disk is.
 	Syncs Syncs `cbor:"50,keyasint"`
 	// Floor is the oldest cluster version that it serves. It is 0 up to version 0.4.
 	Floor uint16 `cbor:"51,keyasint,omitempty"`
-	// Links is nil up to version 0.5.
+	// Links is what it knows of its connections to the other members.
 	Links *cluster.LinkReport `cbor:"70,keyasint,omitempty"`
 }
 
@@ -206,7 +207,7 @@ type ExamineRequest struct {
 // ExamineResponse carries the report, which is opaque to this package.
 type ExamineResponse struct {
 	Report []byte `cbor:"1,keyasint,omitempty"`
-	// Audit is what a search has found. Version 0.9 sends its report instead.
+	// Audit is what a search has found.
 	Audit []byte `cbor:"2,keyasint,omitempty"`
 }
 
@@ -271,7 +272,7 @@ type MemberResponse struct {
 	Index   uint64 `cbor:"2,keyasint,omitempty"`
 	Changed bool   `cbor:"3,keyasint,omitempty"`
 	// Refusal is the code of a refusal, Detail its reason; nothing was done then. Handler
-	// and Client have an error in their place, which older versions know no code for.
+	// and Client have an error in their place.
 	Refusal   string       `cbor:"4,keyasint,omitempty"`
 	Detail    string       `cbor:"5,keyasint,omitempty"`
 	Autopilot *Autopilot   `cbor:"6,keyasint,omitempty"`

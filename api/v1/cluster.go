@@ -62,7 +62,7 @@ type Cluster struct {
 	Members    []Member `json:"members"`
 	// CommandFormat is absent in answers of versions that do not report it.
 	CommandFormat *CommandFormat `json:"command_format,omitempty"`
-	// Expiry is `running` or `paused`. It is absent if replaced claims do not expire, and in answers of versions before 0.9.
+	// Expiry is `running` or `paused`. It is absent if replaced claims do not expire.
 	Expiry string `json:"expiry,omitempty"`
 	// BackupError says why the last attempt at a scheduled backup failed. Only the leader reports it, and only the roles backup and admin get the details.
 	BackupError string `json:"backup_error,omitempty"`

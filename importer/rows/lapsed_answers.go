@@ -13,7 +13,6 @@ import (
 // passes to something else, its answers "same" lapse. Otherwise they would give the newcomer the key of the earlier row.
 
 // lapsedMark begins an entry of note.formerly whose answers "same" count for no record, unless one has inherited them.
-// Version 0.5 ignores such an entry.
 const lapsedMark = "-"
 
 // lastOn returns the log index of the last answer on a name before some log index, or 0.

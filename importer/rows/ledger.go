@@ -30,7 +30,7 @@ type note struct {
 	// rules is a digest of how it was matched, and values of what it was matched by. whole stands for all of
 	// its values if it has no id, and is "-" otherwise.
 	rules, values, whole string
-	// formerly stands for the earlier ids on which people have answered, if any (former.go). Version 0.4 ignores it.
+	// formerly stands for the earlier ids on which people have answered, if any (former.go).
 	formerly string
 	// label is the predicate that labels its row, or "" to leave that to the node. It is in the claim's metadata.
 	label string

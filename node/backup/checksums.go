@@ -14,8 +14,7 @@ import (
 )
 
 // checksumsName is the file that lists the encrypted files of a backup as they are stored. The
-// manifest lists them as they were before encryption. The list is a hidden file of its own because
-// version 0.4 refuses unknown fields in a manifest, and unknown files that are not hidden.
+// manifest lists them as they were before encryption.
 const checksumsName = ".stored-checksums.json"
 
 // maxStoredBytes bounds a segment after encryption, which adds a header and a tag for each chunk.

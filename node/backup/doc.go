@@ -44,8 +44,8 @@
 //     missing only if the store or its listing says so.
 //   - Prune lets a backup go only if its cluster keeps a full one that has just passed Check. A
 //     backup that cannot be checked counts neither as sound nor as damaged.
-//   - A manifest gets no new field, and a backup no new visible file, without a new cluster version: 0.9 takes
-//     them for damage.
+//   - A manifest gets no new field, and a backup no new visible file, without a new cluster version: the previous
+//     release takes them for damage.
 //   - Only Found.Erasures keeps erasure records in memory, so a listing does not grow with them.
 //   - No chain or plan joins two backups that contradict each other (history.go).
 //   - An extra backup never makes the schedule remove a scheduled one, or a log backup that continues one.

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// extraName marks a full backup as extra by being there. It is hidden, so that version 0.6 ignores it.
+// extraName marks a full backup as extra by being there.
 const extraName = ".extra"
 
 const extraText = "The schedule took this backup after an erasure, or in place of a log backup.\n"

@@ -16,7 +16,7 @@ import (
 // After its disks were rolled back, a cluster writes new entries with the indexes and terms of those that
 // it has lost. A store can then hold backups of both histories, which differ in their commit times.
 
-// previousName is the file that holds a log backup's Previous. It is hidden, so that version 0.6 ignores it.
+// previousName is the file that holds a log backup's Previous.
 const previousName = ".previous.json"
 
 const maxPreviousBytes = 1 << 10

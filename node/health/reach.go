@@ -14,7 +14,7 @@ type Reach struct {
 	Voters []string
 	// Failing are the voters to which this member's last attempt to connect has failed.
 	Failing []string
-	// Reports are what the other voters have recently said. Version 0.5 says nothing.
+	// Reports are what the other voters have recently said.
 	Reports map[string]cluster.LinkReport
 }
 

@@ -9,7 +9,7 @@ const (
 	blockedAfter = 8
 )
 
-// envelope is a report as it travels to one member. Nodes up to version 0.6 send and read only the report.
+// envelope is a report as it travels to one member.
 type envelope struct {
 	Report
 
@@ -19,8 +19,7 @@ type envelope struct {
 	PacketsArrive bool `cbor:"31,keyasint,omitempty"`
 	// Meta is the sender's. It is set exactly if the report travels over TCP.
 	Meta *Meta `cbor:"32,keyasint,omitempty"`
-	// ClusterID is the sender's, since a dead member's address may have passed to another cluster. Nodes up to
-	// version 0.8 neither send nor read it.
+	// ClusterID is the sender's, since a dead member's address may have passed to another cluster.
 	ClusterID string `cbor:"33,keyasint,omitempty"`
 }
 

@@ -11,7 +11,7 @@ import (
 func ShownImport(made v1.Import) v1.Import {
 	shown := made
 	shown.Sources = slices.DeleteFunc(slices.Clone(made.Sources), func(s v1.ImportSource) bool { return IsSource(s.Name) })
-	// The list also tells of an import that has no steps yet, and of one on a node of version 0.4.
+	// The list also tells of an import that has no steps yet.
 	shown.SourceCount -= max(made.Internal.SourceCount, len(made.Sources)-len(shown.Sources))
 	shown.Added -= made.Internal.Added
 	shown.Withdrawn -= made.Internal.Withdrawn
