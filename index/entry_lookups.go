@@ -69,7 +69,7 @@ const (
 	aboutHorizon       = 'i' // sequence of a horizon of expiry
 	aboutSuccessor     = '>' // claim that a supersession puts in the place of another, once expiry has been set
 	aboutThinned       = 'H' // question that has lost claims to expiry → thinning
-	aboutThinnedAt     = '@' // log index at which it last did, question; only the search index of version 0.8 reads it
+	aboutThinnedAt     = '@' // log index at which it last did, question; written up to version 0.10, and now only deleted
 )
 
 func lookup(about byte, parts ...[]byte) []byte {

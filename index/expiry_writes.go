@@ -309,10 +309,7 @@ func (b *Batch) markThinned(q []byte, past expiry.Past) error {
 
 	past, index := past.Join(before), b.head.applied.Index
 	value := binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(nil, past.AsOf), past.KnownAt), index)
-	if err := b.setLookup(lookup(aboutThinned, q), value); err != nil {
-		return err
-	}
-	return b.setLookup(thinnedAtKey(index, q), nil)
+	return b.setLookup(lookup(aboutThinned, q), value)
 }
 
 // unmarkThinned deletes the keys that say that a question was thinned, and returns what they said.
