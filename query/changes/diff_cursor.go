@@ -26,8 +26,7 @@ type DiffCursor struct {
 // positionInParts is how a cursor writes its version, its part and its question.
 const positionInParts = "%s %d %q %q"
 
-// String puts the position in a list of parts where the predicate is, behind an empty subject. A node
-// of version 0.4 reads that as a name before all others, so it repeats the chunk and misses nothing.
+// String puts the position in a list of parts where the predicate is, behind an empty subject.
 func (c DiffCursor) String() string {
 	subject, predicate := c.after.Subject, c.after.Predicate
 	if c.version != "" {

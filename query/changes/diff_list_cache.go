@@ -46,7 +46,7 @@ func (d *DiffRequest) listKey(after query.Reader) (listKey, error) {
 	}
 	if d.Import != nil {
 		key.imported, key.first, key.last = *d.Import, d.span.First.Index, d.span.Last.Index
-		key.inParts = d.Cursor.version != "" || d.Cursor.after.Subject == "" // else a node of version 0.4 has begun the chunk by name
+		key.inParts = true
 	} else {
 		key.index, key.publishedThrough = after.Index(), after.View.PublishedThrough()
 	}

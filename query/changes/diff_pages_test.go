@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -189,18 +188,7 @@ func TestACachedListServesOnlyTheSameQuestionInTheSameState(t *testing.T) {
 	}
 }
 
-func TestNodesOfTwoVersionsContinueEachOthersDiffs(t *testing.T) {
-	l := newLoaded(t, loadShape{changed: 30})
-	l.Engine.Limits.ChunkSize = 100
-	byName := base64.RawURLEncoding.EncodeToString([]byte("\x00" + l.changed[4] + "\x00rent"))
-	if got := l.rest(byName); !slices.Equal(got, l.changed[5:]) {
-		t.Errorf("behind a cursor of version 0.4 come %q, want %q", got, l.changed[5:])
-	}
-	_, cursor := l.page("")
-	raw, err := base64.RawURLEncoding.DecodeString(cursor)
-	if fields := strings.Split(string(raw), "\x00"); err != nil || len(fields) != 3 || fields[0]+fields[1] != "" {
-		t.Errorf("version 0.4 does not read %q as the start of the first chunk (%v)", raw, err)
-	}
+func TestACursorWithAnInvalidPositionIsRefused(t *testing.T) {
 	for _, position := range []string{"x", `1.2.3 -1 "a" "b"`, `1.2.3 1 "a"`} {
 		if _, err := changes.ParseDiffCursor(base64.RawURLEncoding.EncodeToString([]byte("\x00\x00" + position))); err == nil {
 			t.Errorf("a cursor with the position %s is accepted", position)
