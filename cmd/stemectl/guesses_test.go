@@ -166,7 +166,7 @@ var traps = []guess{
 	{`conflicts --limit 1`, 0, `found`},
 	{`settle --subject K2 --predicate grid --value 42 --type text --deny '{"Text":"43"}' --reason map`, 0, `created`},
 	{`assert --subject K2 --predicate name --value 2 --type text --source map --key keys/default.pem -o json`, 0, `"created"`},
-	{`--limit 1 query --subject K2 --predicate name --decay none -o=json`, 0, `"value": "2"`},
+	{`--limit 1 query --subject K2 --predicate name --ageing none -o=json`, 0, `"value": "2"`},
 
 	// A mistake changes nothing.
 	{`join node2 Everest`, 2, `\n  stemectl names alias node2 Everest\n(?s).*stemectl cluster join`},

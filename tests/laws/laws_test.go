@@ -78,7 +78,7 @@ var ways = []way{
 				inJob = append(inJob, s)
 				d.load(w, inJob...)
 			} else {
-				d.importFile(w, s, fmt.Sprint("--snapshot=", !d.oneIn(3)))
+				d.importFile(w, s, fmt.Sprint("--edition=", !d.oneIn(3)))
 			}
 		}
 		d.stateNotes(w)

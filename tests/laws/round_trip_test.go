@@ -87,7 +87,7 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 	r.stemectl("table", path, "--exact-csv")
 	// The ways read cells differently, and one that disagreed would keep a verdict from being confirmed.
 	r.stemectl(append(again, "--source", "as texts", "--object-type", "depth=auto")...)
-	r.stemectl(append(again, "--source", "as an edition", "--snapshot")...)
+	r.stemectl(append(again, "--source", "as an edition", "--edition")...)
 	rows, err := csv.NewReader(strings.NewReader(r.stemectl("table", "--exact-csv", "--verdicts"))).ReadAll()
 	r.check(err)
 	if len(rows) != 41 || len(rows[0]) != 1+2*len(columns) {

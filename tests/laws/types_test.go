@@ -35,38 +35,38 @@ func TestTheTypeAuto(t *testing.T) {
 
 	t.Run("a word changes only its own cell", func(t *testing.T) {
 		d := begin(t, 1)
-		store(d, "1.50 12 NA 5", "--snapshot")
-		wantCreated(d, 1, store(d, "1.50 12 NA tbd", "--snapshot"))
+		store(d, "1.50 12 NA 5", "--edition")
+		wantCreated(d, 1, store(d, "1.50 12 NA tbd", "--edition"))
 		fresh := d.delivery()
-		store(fresh, "1.50 12 NA tbd", "--snapshot")
+		store(fresh, "1.50 12 NA tbd", "--edition")
 		if got, want := d.table(depth), fresh.table(depth); got != want {
 			t.Errorf("got\n%s\ninstead of\n%s", got, want)
 		}
 	})
 	t.Run("the last edition settles the decimal mark", func(t *testing.T) {
 		d := begin(t, 4)
-		store(d, `"2,125" 1.200 "3,5"`, "--snapshot")
-		wantCreated(d, 1, store(d, `"2,125" 1.200 4`, "--snapshot"))
+		store(d, `"2,125" 1.200 "3,5"`, "--edition")
+		wantCreated(d, 1, store(d, `"2,125" 1.200 4`, "--edition"))
 	})
 	t.Run("a described type decides", func(t *testing.T) {
 		d := begin(t, 5)
 		_, err := api.DescribePredicate(t.Context(), &assertion.Schema{Name: d.prefix + "depth", Values: assertion.ValuesOne, Type: assertion.TypeCode})
 		d.check(err)
-		store(d, "1.50 12", "--snapshot")
+		store(d, "1.50 12", "--edition")
 		if got := d.table(depth); !strings.Contains(got, "1.50") {
 			t.Errorf("the code has lost its zero:\n%s", got)
 		}
 	})
-	for i, snapshot := range []string{"--snapshot=true", "--snapshot=false"} {
-		t.Run("the texts of version 0.3 stay with "+snapshot, func(t *testing.T) {
+	for i, edition := range []string{"--edition=true", "--edition=false"} {
+		t.Run("the texts of version 0.3 stay with "+edition, func(t *testing.T) {
 			d := begin(t, 2+i)
-			store(d, "1.50 12 NA tbd", snapshot, "--object-type", d.prefix+"depth=text") // which is what it made of them
+			store(d, "1.50 12 NA tbd", edition, "--object-type", d.prefix+"depth=text") // which is what it made of them
 			before := d.table(depth)
-			wantCreated(d, 0, store(d, "1.50 12 NA tbd", snapshot))
+			wantCreated(d, 0, store(d, "1.50 12 NA tbd", edition))
 			if d.table(depth) != before {
 				t.Errorf("got\n%s\ninstead of\n%s", d.table(depth), before)
 			}
-			wantCreated(d, 1, store(d, "1.75 12 NA tbd", "--snapshot"))
+			wantCreated(d, 1, store(d, "1.75 12 NA tbd", "--edition"))
 		})
 	}
 }

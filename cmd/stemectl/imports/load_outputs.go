@@ -57,8 +57,12 @@ func (o output) setFlags(options map[string][]string) error {
 			flags[strings.ReplaceAll(flag.Name, "-", "_")] = flag
 		}
 	})
+
 	for _, key := range slices.Sorted(maps.Keys(options)) {
-		flag := flags[shell.FlagName(key)]
+		flag := flags[key]
+		if key == "decay" { // what jobs and the API call --ageing
+			flag = flags["ageing"]
+		}
 		if flag == nil {
 			return fmt.Errorf("unknown key %.60q: the keys are the flags of stemectl %s: %s", key, o.command.Name(), strings.Join(slices.Sorted(maps.Keys(flags)), ", "))
 		}

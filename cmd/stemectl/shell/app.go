@@ -98,18 +98,10 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	flags.BoolVar(&a.Verbose, "verbose", false, "on a terminal, show the details too, such as hashes and all notes")
 	flags.DurationVar(&a.timeout, "timeout", 0, "time limit for the whole command (default: none)")
 	flags.Lookup("api-key").DefValue, flags.Lookup("ca").DefValue = "", ""
-	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		return pflag.NormalizedName(FlagName(name))
-	})
 	// Cobra would list the command help among those that do something.
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), `(or .IsAvailableCommand (eq .Name "help"))`, ".IsAvailableCommand"))
 	return root, a
 }
-
-var renamedFlags = map[string]string{"snapshot": "edition", "decay": "ageing"}
-
-// FlagName returns today's name of a flag that may have been renamed.
-func FlagName(name string) string { return cmp.Or(renamedFlags[name], name) }
 
 func (a *App) check() error {
 	if err := a.chooseOutput(a.running); err != nil {

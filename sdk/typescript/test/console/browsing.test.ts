@@ -215,7 +215,7 @@ test("task: see what last week's edition changed", async (t) => {
     writeFileSync(join(cwd, file), `route,fare\n${rows}\n`);
     const date = new Date(Date.now() - daysAgo * 86_400_000).toISOString().slice(0, 10);
     const mapping = ["--subject-column=route", "--value-columns=fare", "--source=Fares", "--object-type=auto"];
-    await run(program("stemectl"), ["import", file, ...mapping, `--timestamp=${date}`, "--snapshot"], { cwd, env });
+    await run(program("stemectl"), ["import", file, ...mapping, `--timestamp=${date}`, "--edition"], { cwd, env });
   }
   const { visitor, page, follow, clicks } = await begin(t, PHONE);
   await visitor.sees("#imports li", /last-week.csv.*Edition of.*1 value added, 1 changed, 1 retracted/s);
