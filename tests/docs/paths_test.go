@@ -11,13 +11,16 @@ import (
 
 // releasedPages are the pages below docs/ that the previous release names in errors, help texts, alerts
 // and the files that it installs.
-var releasedPages = strings.Fields(`operate/auth operate/backup operate/defense operate/install operate/operations
-	operate/quotas operate/security reference/errors reference/settings reference/signing
-	use/export use/lenses use/mcp use/receipts use/search use/truth
-	runbooks/backup runbooks/breaker-open runbooks/certificate-expiry runbooks/clock runbooks/disk-damaged
-	runbooks/disk-hung runbooks/disk-space runbooks/divergence runbooks/erasure runbooks/error-rate runbooks/lag
-	runbooks/no-leader runbooks/node-down runbooks/purge runbooks/quarantine-backlog runbooks/quorum-at-risk
-	runbooks/quorum-lost runbooks/slow-fsync`)
+var releasedPages = strings.Fields(`design/scaling operate/auth operate/backup operate/defense operate/install
+	operate/kubernetes operate/operations operate/production operate/quotas operate/security reference/backups
+	reference/cli reference/cluster reference/errors reference/export-format reference/http-api reference/lenses
+	reference/memory reference/platforms reference/settings reference/signing reference/truth-methods runbooks/backup
+	runbooks/breaker-open runbooks/certificate-expiry runbooks/clock runbooks/disk-damaged runbooks/disk-hung
+	runbooks/disk-space runbooks/divergence runbooks/erasure runbooks/error-rate runbooks/expiry runbooks/lag
+	runbooks/latency runbooks/member-unhealthy runbooks/memory runbooks/no-leader runbooks/node-down runbooks/overload
+	runbooks/purge runbooks/quarantine-backlog runbooks/quorum-at-risk runbooks/quorum-lost runbooks/settings-differ
+	runbooks/slow-fsync runbooks/voters-gone start/application use/answers use/lenses use/mcp use/receipts use/search
+	use/truth`)
 
 func pageExists(path string) bool {
 	_, err := os.Stat(filepath.Join(root, path))
