@@ -684,7 +684,7 @@ export interface paths {
         put?: never;
         /**
          * Let replaced claims expire, or turn that off
-         * @description What has expired does not come back. Expiry is no erasure, since current values and some old ones stay. It needs cluster version 9. With authentication on: the role admin.
+         * @description What has expired does not come back. Expiry is no erasure, since current values and some old ones stay. With authentication on: the role admin.
          */
         post: operations["setExpiry"];
         delete?: never;
@@ -2336,7 +2336,7 @@ export interface components {
             committed_at: number;
             /** @description The log index of the commit. */
             log_index: number;
-            /** @description Limits the alias to the values of one predicate, under all of its names. Such an alias joins no subjects. It needs command format 7. UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            /** @description Limits the alias to the values of one predicate, under all of its names. Such an alias joins no subjects. UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate?: string;
             /** @description Takes the alias back. */
             removed?: boolean;
@@ -2347,7 +2347,7 @@ export interface components {
             alias: string;
             /** @description Follows the rules of a subject. */
             canonical: string;
-            /** @description Limits the alias to the values of one predicate, under all of its names. Such an alias joins no subjects. It needs command format 7. UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            /** @description Limits the alias to the values of one predicate, under all of its names. Such an alias joins no subjects. UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate?: string;
             /** @description Takes the alias back. */
             removed?: boolean;
@@ -3097,7 +3097,7 @@ export interface components {
             converged: boolean;
             /** @description The digest of the answering node's state at `applied_index`. */
             digest: components["schemas"]["Hash"];
-            /** @description `running` or `paused`. It is absent if replaced claims do not expire, and in answers of versions before 0.9. */
+            /** @description `running` or `paused`. It is absent if replaced claims do not expire. */
             expiry?: string;
             leader: string;
             members: components["schemas"]["Member"][];
@@ -3732,7 +3732,7 @@ export interface components {
         };
         /** @description Tells readers of the feed which of their copies to erase. */
         ErasureEvent: {
-            /** @description Has one claim that stays for each question of the erased claims, if any does. The answers to those questions may have changed. It needs cluster version 11. */
+            /** @description Has one claim that stays for each question of the erased claims, if any does. The answers to those questions may have changed. */
             beside?: components["schemas"]["Hash"][];
             claims?: components["schemas"]["Hash"][];
             /** @description Set if the erasure also covers claims that had expired, whose hashes it cannot list. A copy then deletes all its claims that are dated up to this time, in Unix seconds, and reads them again. */
@@ -4521,11 +4521,11 @@ export interface components {
             rate_per_second?: number;
             /** @enum {string} */
             role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
-            /** @description The only sources that the API key may cite, each by its name or its hash. A name that ends in * is a prefix of names, from cluster version 11 on. It needs the role write. */
+            /** @description The only sources that the API key may cite, each by its name or its hash. A name that ends in * is a prefix of names. It needs the role write. */
             sources?: string[];
             /** @description Restricts the API key to subjects that begin with it. */
             subject_prefix?: string;
-            /** @description Lets the API key read only what its own writes and imports need. From cluster version 11 on, that is the default for a key with just the role write and a list of sources. With false, such a key reads all sources. */
+            /** @description Lets the API key read only what its own writes and imports need. That is the default for a key with just the role write and a list of sources. With false, such a key reads all sources. */
             write_only?: boolean;
         };
         /** @description Answers a change to an API key that creates no secret. */
@@ -8290,7 +8290,7 @@ export interface operations {
                 after_committed_at?: number;
                 /** @description The digest after that entry; refused if the node remembers another one. */
                 after_digest?: string;
-                /** @description Has no effect: the list of erasures is always in files beside the manifest. A node of version 0.9 needs it for that. */
+                /** @description Has no effect. Clients of version 0.10 send it. */
                 separate_erasures?: boolean;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -9751,9 +9751,9 @@ export interface operations {
                  * @example 0
                  */
                 since?: number;
-                /** @description Has no effect. A node of version 0.9 needs it to include the blocks of erasures and rejections. */
+                /** @description Has no effect. Clients of version 0.10 send it. */
                 blocks?: boolean;
-                /** @description A node of version 0.9 needs it to include the states of decisions. Programs of 0.9 send it, so it keeps the export to version 1 of the format, unless the header Accept is `application/x-ndjson; version=2`. */
+                /** @description Has no effect. Clients of version 0.10 send it. */
                 states?: boolean;
                 /** @description Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file. */
                 signed?: boolean;
@@ -10833,7 +10833,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Changes nothing. Clients of version 0.9 send it.
+                 * @description Has no effect. Clients of version 0.10 send it.
                  * @example true
                  */
                 expired?: boolean;
