@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
@@ -16,8 +15,6 @@ import (
 
 // jobFile is relative to the root of the checkout, where the benchmarks run.
 const jobFile = "docs/examples/jobs/airports.yaml"
-
-var keepLast = regexp.MustCompile(`(?m)^ *keep_last:.*\n`)
 
 // Stemectl is a stemectl program and the node that it talks to.
 type Stemectl struct {
@@ -68,15 +65,6 @@ func (s Stemectl) load(ctx context.Context, data, outputs string, flags ...strin
 	if err != nil {
 		return Usage{}, err
 	}
-
-	help, err := exec.CommandContext(ctx, s.Program, "import", "--help").Output()
-	if err != nil {
-		return Usage{}, fmt.Errorf("ask %s for its flags: %w", s.Program, err)
-	}
-	if !strings.Contains(string(help), "--keep-last") { // the baseline, which keeps the last row unasked
-		example = keepLast.ReplaceAll(example, nil)
-	}
-
 	job, path := string(example)+outputs, filepath.Join(s.Dir, "airports.yaml")
 	if err := os.WriteFile(path, []byte(job), 0o600); err != nil {
 		return Usage{}, err
