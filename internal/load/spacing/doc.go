@@ -6,8 +6,8 @@
 // not the earlier ones were answered. Clients that wait for each answer would just be slowed down.
 //
 // Writes are spaced in two places, each with its own Policy. The group commit uses Syncs. The gate in
-// package ingest uses Processors, which keeps groups 20 ms apart while the node lacks processor time. A
-// commit is whatever such a place lets through at once.
+// package ingest uses Processors, which lets groups go every 20 ms while the node lacks processor time, at the
+// same moments on all nodes. A commit is whatever such a place lets through at once.
 //
 // A node cannot see which kind its clients are, so a Spacer tries it out. It first observes the rate
 // of writes without any delay. If commits are frequent and small, and writes sometimes overlap, it
@@ -15,12 +15,16 @@
 // than the observed rate would bring, or when waiting brings no second writer. The next observation is
 // then four times as long, so that failed trials become rare.
 //
+// A stall of the machine or the leader also brings fewer writes, and that is when spacing is needed most. So once
+// a trial of Processors has succeeded, only a shortfall that lasts a second ends the next ones. While the rate
+// stays the same, they follow each other for a minute without an observation, during which no write would be spaced.
+//
 // # Invariants
 //
 //   - Writes that never overlap are never delayed. When the other writers leave, the last one is
 //     delayed at most twelve more times.
 //   - The next commit is due at most one interval after the last one began.
-//   - A trial ends once it has cost three times the square root of the writes that it should have had, beyond
+//   - A first trial ends once it has cost three times the square root of the writes that it should have had, beyond
 //     those of the Policy's slack. With Syncs, that is about 20 writes of fast clients that wait for their
 //     answers, and 5 % of a whole trial.
 //

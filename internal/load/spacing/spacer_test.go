@@ -209,3 +209,116 @@ func TestNoTrialBeginsUnlessItIsWanted(t *testing.T) {
 		}
 	}
 }
+
+// gate feeds a Spacer of Processors with the commits of a gate, on a simulated clock.
+type gate struct {
+	Spacer
+	now, due time.Time
+}
+
+func newGate(wanted func() bool) *gate {
+	return &gate{Spacer: Spacer{Policy: Processors(wanted)}, now: time.Unix(1_700_000_000, 7_000_000)}
+}
+
+// write lets a claim arrive at each interval, and returns for how long the gate was open.
+func (g *gate) write(every, length time.Duration) (open time.Duration) {
+	for end := g.now.Add(length); g.now.Before(end); {
+		claims := 1
+		if g.due.After(g.now) {
+			claims = int(g.due.UnixNano()/int64(every) - g.now.UnixNano()/int64(every))
+			g.now = g.due
+		} else {
+			g.now = g.now.Add(every)
+			open += every
+		}
+		g.due = g.Next(Commit{Began: g.now, Claims: claims, Overlapped: true})
+	}
+	return open
+}
+
+// stall lets time pass, whose claims never arrive.
+func (g *gate) stall(length time.Duration) {
+	g.now = g.now.Add(length)
+	g.due = g.Next(Commit{Began: g.now, Claims: 1, Overlapped: true})
+}
+
+// provenGate has had one successful trial with a claim every 2 ms, and is a second into the next.
+func provenGate(t *testing.T) *gate {
+	g := newGate(nil)
+	if open := g.write(2*ms, g.Policy.Trial+1500*ms); open > 600*ms {
+		t.Fatalf("the gate was open for %v", open)
+	}
+	return g
+}
+
+func TestAStallDoesNotEndSpacingThatHasSucceeded(t *testing.T) {
+	for name, trouble := range map[string]func(*gate) (open time.Duration){
+		"a short stall": func(g *gate) time.Duration { g.stall(150 * ms); return 0 },
+		"a long stall":  func(g *gate) time.Duration { g.stall(900 * ms); return 0 },
+		"a slow spell":  func(g *gate) time.Duration { return g.write(10*ms, 900*ms) },
+		"a stall every few seconds": func(g *gate) (open time.Duration) {
+			for range 5 {
+				g.stall(500 * ms)
+				open += g.write(2*ms, 2*time.Second)
+			}
+			return open
+		},
+	} {
+		g := provenGate(t)
+		if open := trouble(g) + g.write(2*ms, 20*time.Second); open > 0 {
+			t.Errorf("%s opened the gate for %v", name, open)
+		}
+	}
+}
+
+func TestAShortfallThatLastsEndsSpacing(t *testing.T) {
+	g := provenGate(t)
+	if open := g.write(10*ms, 5*time.Second); open < 3700*ms {
+		t.Errorf("with a fifth of the writes, the gate was open for %v of 5 s", open)
+	}
+
+	g = provenGate(t)
+	g.stall(g.Policy.Stall + ms)
+	if !g.due.IsZero() {
+		t.Error("the first write after a long pause is taken for the same load")
+	}
+}
+
+func TestAFirstTrialEndsAtOnceIfWritesFallShort(t *testing.T) {
+	g := newGate(nil)
+	g.write(2*ms, 600*ms)
+	if open := g.write(10*ms, time.Second); open < 800*ms {
+		t.Errorf("the gate was open for %v of a second", open)
+	}
+}
+
+func TestATrialIsRenewedOnlyWhileTheLoadStaysTheSame(t *testing.T) {
+	const observation = leastObserved * 2 * ms
+	if open := provenGate(t).write(2*ms, time.Minute); open != observation {
+		t.Errorf("a steady load was observed for %v in a minute, want %v", open, observation)
+	}
+
+	g := provenGate(t)
+	if open := g.write(ms, g.Policy.Trial); open == 0 {
+		t.Error("twice the rate was not observed after the trial")
+	}
+
+	g = provenGate(t)
+	g.Policy.Wanted = func() bool { return false }
+	if open := g.write(2*ms, 2*g.Policy.Trial); open < g.Policy.Trial {
+		t.Errorf("when it was no longer wanted, the gate was open for %v", open)
+	}
+}
+
+func TestGatesOpenOnTheSameBeat(t *testing.T) {
+	for _, offset := range []time.Duration{0, 3 * ms, 19 * ms} {
+		g := newGate(nil)
+		g.now = g.now.Add(offset)
+		g.write(2*ms, time.Second)
+		g.stall(offset) // as a timer that is late
+
+		if !g.due.Equal(g.now.Truncate(Beat).Add(Beat)) {
+			t.Errorf("at %v, the next commit is due at %v", g.now, g.due)
+		}
+	}
+}
