@@ -111,7 +111,7 @@ func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult)
 // send hands entries to the store, and returns a result for each.
 func (w *write) send(entries ...assertion.Entry) (cluster.WriteResult, error) {
 	ctx := w.waitContext()
-	if w.gathering.Complete != nil {
+	if !w.gathering.IsZero() {
 		ctx = cluster.WithGathering(ctx, w.gathering)
 	}
 

@@ -114,9 +114,11 @@ func (c *committer) tryProposeOrForward(ctx context.Context, group []*writeReque
 	callers := traceForwarding(ctx, group, leader)
 	ctx, done := c.consensus.whileLeads(ctx, id)
 	defer done()
-	response, err := c.client.Forward(ctx, address, transport.ForwardRequest{
-		ClusterID: c.identity.ClusterID(), Callers: callers, Records: records,
-	})
+	request := transport.ForwardRequest{ClusterID: c.identity.ClusterID(), Callers: callers, Records: records}
+	if allGathered(group) {
+		request.GatheredBy = c.id
+	}
+	response, err := c.client.Forward(ctx, address, request)
 	switch {
 	case err == nil:
 	case errors.Is(err, transport.ErrNotLeader), errors.Is(err, transport.ErrUnreachable):

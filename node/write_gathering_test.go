@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/load/spacing"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
@@ -102,4 +104,120 @@ func TestGatheredWritesShareACommit(t *testing.T) {
 			}
 		})
 	}
+}
+
+// beatRun sends a batcher the groups of some nodes' gates for a second, each at its offset from the beat. The first
+// node is the batcher's own. It returns the commits after the first two beats, and the longest wait among them.
+func beatRun(t *testing.T, offsets []time.Duration, sends func(node, beat int) bool) (commits int, longest time.Duration) {
+	const beats = 52
+	start := time.Now()
+	settled := func() bool { return time.Since(start) >= 2*spacing.Beat }
+	b := newBatcher(100, func(group []*writeRequest) writeReply {
+		if settled() {
+			commits++
+		}
+		return stored(1, group)
+	})
+	synctest.Wait()
+
+	var mu sync.Mutex
+	var gates sync.WaitGroup
+	for node, offset := range offsets {
+		gates.Go(func() {
+			for beat := range beats {
+				time.Sleep(time.Until(start.Add(time.Duration(beat)*spacing.Beat + offset)))
+				if !sends(node, beat) {
+					continue
+				}
+
+				gathering := cluster.Gathering{Node: fmt.Sprint("node", node)}
+				if node == 0 {
+					gathering = gatheringOf(t, 1, time.Minute)
+				}
+				sent := time.Now()
+				if reply := b.submit(cluster.WithGathering(t.Context(), gathering), request(byte(node), 1, 1)); reply.err != nil {
+					t.Error(reply.err)
+				}
+
+				mu.Lock()
+				if beat >= 2 {
+					longest = max(longest, time.Since(sent))
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	gates.Wait()
+	b.close()
+	return commits, longest
+}
+
+func TestTheGroupsOfAllNodesShareACommit(t *testing.T) {
+	const ms = time.Millisecond
+	always := func(int, int) bool { return true }
+	for name, c := range map[string]struct {
+		offsets []time.Duration
+		sends   func(node, beat int) bool
+		commits int
+		longest time.Duration
+	}{
+		"one node":                  {[]time.Duration{0}, always, 50, 0},
+		"three nodes":               {[]time.Duration{0, ms, 2 * ms}, always, 50, 2 * ms},
+		"seven, the leader last":    {[]time.Duration{6 * ms, 0, ms, 2 * ms, 3 * ms, 4 * ms, 5 * ms}, always, 50, 6 * ms},
+		"none on the leader":        {[]time.Duration{0, ms, 2 * ms}, func(node, _ int) bool { return node > 0 }, 50, ms},
+		"a clock that differs":      {[]time.Duration{0, ms, 10 * ms}, always, 100, ms},
+		"two that are far apart":    {[]time.Duration{0, 10 * ms}, always, 100, 0},
+		"a node that has left":      {[]time.Duration{0, ms}, func(node, beat int) bool { return node == 0 || beat == 0 }, 50, 0},
+		"one that leaves meanwhile": {[]time.Duration{0, ms}, func(node, beat int) bool { return node == 0 || beat < 9 }, 50, beatPatience},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			if commits, longest := beatRun(t, c.offsets, c.sends); commits != c.commits || longest != c.longest {
+				t.Errorf("%s: %d commits after up to %v, want %d and %v", name, commits, longest, c.commits, c.longest)
+			}
+		})
+	}
+}
+
+func TestAWriteThatCameByItselfWaitsForNoOtherNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBatcher(100, func(group []*writeRequest) writeReply { return stored(1, group) })
+		defer b.close()
+		b.submit(cluster.WithGathering(t.Context(), cluster.Gathering{Node: "other"}), request(1, 1, 1))
+		time.Sleep(spacing.Beat - time.Millisecond)
+
+		sent := time.Now()
+		if reply := b.submit(t.Context(), request(2, 1, 1)); reply.err != nil || time.Since(sent) > 0 {
+			t.Errorf("it waited for %v: %v", time.Since(sent), reply.err)
+		}
+	})
+}
+
+func TestTheGatesOfAClusterShareALogEntry(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		const beats = 5
+		c := startCluster(t, 5, nil)
+		c.leader()
+
+		start := time.Now()
+		indexes := make([]uint64, len(c.nodes))
+		var gates sync.WaitGroup
+		for i, n := range c.nodes {
+			gates.Go(func() {
+				for beat := range beats {
+					time.Sleep(time.Until(start.Add(time.Duration(beat)*spacing.Beat + time.Duration(i)*time.Millisecond)))
+					ctx := cluster.WithGathering(t.Context(), gatheringOf(t, 1, time.Minute))
+					result, err := n.Write(ctx, cluster.Caller{}, claimtest.Claim(i*beats+beat))
+					if err != nil {
+						t.Error(err)
+					}
+					indexes[i] = result.Index
+				}
+			})
+		}
+		gates.Wait()
+
+		if slices.Min(indexes) != slices.Max(indexes) {
+			t.Errorf("the last writes are in the log entries %v", indexes)
+		}
+	})
 }

@@ -139,6 +139,8 @@ type ForwardRequest struct {
 	ClusterID string           `cbor:"1,keyasint,omitempty"`
 	Callers   []cluster.Caller `cbor:"2,keyasint,omitempty"`
 	Records   [][]byte         `cbor:"3,keyasint,omitempty"`
+	// GatheredBy is the sending node, if its gate has held the records back until a beat.
+	GatheredBy string `cbor:"4,keyasint,omitempty"`
 }
 
 // ReadIndexRequest asks for a read index of a cluster.
