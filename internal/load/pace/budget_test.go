@@ -254,6 +254,52 @@ func TestWritesCrowdABusyNodeOnlyIfTheyLast(t *testing.T) {
 	}
 }
 
+func TestANodeThatWasBusyForLongKeepsSavingWhileTheStreamLasts(t *testing.T) {
+	// Each letter is a second: the node is busy at "B", and takes writes at "B" and "w".
+	for seconds, want := range map[string]bool{
+		"BBBBBBwwwwwwwwwwwwwwwwwwww":  true,
+		"BBBwBBBwwww":                 true,
+		"BBBwwww":                     false,
+		"BwwwBwwwBwwwBwwwBwwwBwwwBww": false,
+		"wwwwwwwwww":                  false,
+		"BBBBBBww.":                   false,
+		"BBBBBBww..ww":                false,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var load Load
+			var second rune
+			b := NewBudget(func() Load { return load })
+			b.busy = func() bool { return second == 'B' }
+
+			for _, second = range seconds {
+				for range time.Second / LookEvery {
+					time.Sleep(LookEvery)
+					if second != '.' {
+						load.Writes += 100
+					}
+					b.look()
+				}
+			}
+
+			if postpones, crowded := b.Postpones(Search, time.Now()), b.Crowded(); postpones != want || crowded != want {
+				t.Errorf("after %s, work is postponed: %t, and the node is crowded: %t", seconds, postpones, crowded)
+			}
+		})
+	}
+}
+
+func TestAPauseEndsWhenARequestWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, began := clients{writes: 1000, busy: true}.budget(1), time.Now()
+		w := b.Worker(Disputes, func() bool { return time.Since(began) > longestCharge })
+		time.Sleep(longestCharge)
+
+		if err := w.Step(t.Context()); err != nil || w.Paused != longestNap {
+			t.Errorf("it paused for %v: %v", w.Paused, err)
+		}
+	})
+}
+
 func TestALoadAfterAnUnwatchedPauseIsANewStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := clients{loading: true, busy: true}.budget(2)
@@ -273,7 +319,7 @@ func TestBurstsOfWritesDoNotAddUp(t *testing.T) {
 		b.busy = func() bool { return true }
 		for passed := time.Duration(0); passed < 5*lasting; passed += LookEvery {
 			time.Sleep(LookEvery)
-			if passed%lasting < lasting-time.Second {
+			if passed%lasting < lasting-2*longestStall {
 				load.Writes += 100
 			}
 			b.look()

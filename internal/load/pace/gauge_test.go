@@ -112,10 +112,10 @@ func TestReadingsAreSharedAndOutlastAThread(t *testing.T) {
 	s, start := newSystem(files), time.Now()
 	before, _ := s.latest(start)
 	delete(files, ending)
-	if _, at := s.latest(start.Add(LookEvery / 2)); !at.Equal(start) {
+	if _, at := s.latest(start.Add(readEvery / 2)); !at.Equal(start) {
 		t.Error("the files were read again at once")
 	}
-	if after, at := s.latest(start.Add(LookEvery)); at.Equal(start) || after.busySince(before, LookEvery) {
+	if after, at := s.latest(start.Add(readEvery)); at.Equal(start) || after.busySince(before, readEvery) {
 		t.Errorf("from %v to %v after %v", before, after, at.Sub(start))
 	}
 }

@@ -11,6 +11,8 @@ const (
 	// longestCharge bounds what one slice costs. A worker that took longer has mostly been waiting for
 	// the disk. One that took LookEvery has been without work, and pays for an ordinary slice.
 	longestCharge = 10 * time.Millisecond
+	// longestNap is how long a pause goes on at most once a request waits for the work.
+	longestNap = 20 * time.Millisecond
 )
 
 // Worker is one piece of background work. It belongs to one goroutine.
@@ -50,16 +52,22 @@ func (w *Worker) StepUntil(ctx context.Context, deadline time.Time) bool {
 	return ctx.Err() == nil && time.Now().Before(deadline)
 }
 
-// Rest takes the pause that the worker owes.
+// Rest takes the pause that the worker owes, until a request waits for it.
 func (w *Worker) Rest() {
 	if !w.owes {
 		return
 	}
+
 	before := time.Now()
-	time.Sleep(w.began.Sub(before))
+	for time.Now().Before(w.began) && !w.isAwaited() {
+		time.Sleep(min(time.Until(w.began), longestNap))
+	}
+
 	w.began, w.owes = time.Now(), false
 	w.Paused += w.began.Sub(before)
 }
+
+func (w *Worker) isAwaited() bool { return w.awaited != nil && w.awaited() }
 
 // endSlice pays for the current slice if that is long enough.
 func (w *Worker) endSlice() {
@@ -70,6 +78,6 @@ func (w *Worker) endSlice() {
 	if worked >= LookEvery {
 		worked = workSlice
 	}
-	pause := w.budget.charge(w.rank, min(worked, longestCharge), w.awaited != nil && w.awaited())
+	pause := w.budget.charge(w.rank, min(worked, longestCharge), w.isAwaited())
 	w.began, w.owes = time.Now().Add(max(pause, 0)), pause > 0
 }
