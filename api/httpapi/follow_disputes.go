@@ -14,8 +14,11 @@ import (
 )
 
 const (
-	// The list of disputes is held for disputeLockTime at a time, which is about as long as a read waits for it.
-	disputeLockTime = 25 * time.Millisecond
+	// The list of disputes is held for disputesHeldFor at a time, unless a read waits for it. Each step opens a view
+	// and reads ahead, so short ones cost several times as much for a question.
+	disputesHeldFor = time.Second
+	// The tree for proofs is held for proofsHeldFor, which is about as long as a read waits for it.
+	proofsHeldFor = 25 * time.Millisecond
 	// disputeInterval is the rest when no work remains, and after an error.
 	disputeInterval = time.Second
 )
@@ -23,13 +26,25 @@ const (
 // advanceFunc works on something that follows the log until enough is true, and reports whether work remains.
 type advanceFunc func(ctx context.Context, enough func() bool) (index uint64, more bool, err error)
 
+// followingWork is something that follows the log in the background.
+type followingWork struct {
+	name    string
+	advance advanceFunc
+	heldFor time.Duration
+	// awaited, unless it is nil, reports whether a read is waiting for the work.
+	awaited func() bool
+}
+
 // FollowDisputes keeps what /v1/conflicts, /v1/verdicts and the proofs read close to the log, from when begin is
 // closed or nil until stop is called, which waits for the work to end. Without it, reads do all of that
 // work. stop also ends the counts that reads with the parameter wait have left running.
 func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var following sync.WaitGroup
-	for name, work := range map[string]advanceFunc{"the list of conflicts": s.advanceDisputes, "the tree for proofs": s.advanceProofs} {
+	for _, work := range []followingWork{
+		{name: "the list of conflicts", advance: s.advanceDisputes, heldFor: disputesHeldFor, awaited: s.tracker.IsAwaited},
+		{name: "the tree for proofs", advance: s.advanceProofs, heldFor: proofsHeldFor},
+	} {
 		following.Go(func() {
 			if begin != nil {
 				select {
@@ -37,7 +52,7 @@ func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 				case <-ctx.Done():
 				}
 			}
-			s.keepAdvancing(ctx, name, work)
+			s.keepAdvancing(ctx, work)
 		})
 	}
 	return func() {
@@ -47,8 +62,8 @@ func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 	}
 }
 
-func (s *Server) keepAdvancing(ctx context.Context, name string, work advanceFunc) {
-	level := time.Now() // when there was last nothing left to do
+func (s *Server) keepAdvancing(ctx context.Context, work followingWork) {
+	level := time.Now() // when the last round ended
 	for failing := false; ctx.Err() == nil; {
 		if s.budget.Postpones(pace.Disputes, level) {
 			_ = timing.Sleep(ctx, pace.LookEvery) // the loop notices its end
@@ -59,7 +74,7 @@ func (s *Server) keepAdvancing(ctx context.Context, name string, work advanceFun
 		case ctx.Err() != nil, errors.Is(err, cluster.ErrRecovering), errors.Is(err, cluster.ErrStopping):
 		case err != nil:
 			if !failing {
-				s.config.Logger.Warn(name+" could not be updated; trying again", "error", err)
+				s.config.Logger.Warn(work.name+" could not be updated; trying again", "error", err)
 			}
 			failing = true
 		case more:
@@ -74,14 +89,14 @@ func (s *Server) keepAdvancing(ctx context.Context, name string, work advanceFun
 
 // advance turns a panic into an error, as a request would: otherwise one stored question
 // could end every node at each start.
-func (s *Server) advance(ctx context.Context, work advanceFunc) (more bool, err error) {
+func (s *Server) advance(ctx context.Context, work followingWork) (more bool, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
 		}
 	}()
-	until, worker := time.Now().Add(disputeLockTime), s.budget.Worker(pace.Disputes, nil)
-	_, more, err = work(ctx, func() bool { return !worker.StepUntil(ctx, until) })
+	until, worker := time.Now().Add(work.heldFor), s.budget.Worker(pace.Disputes, work.awaited)
+	_, more, err = work.advance(ctx, func() bool { return !worker.StepUntil(ctx, until) })
 	worker.Rest()
 	return more, err
 }

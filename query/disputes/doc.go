@@ -14,7 +14,7 @@
 // # What it owns
 //
 //   - The list of disputes and the counts by verdict, which follow the log (list.go, verdicts.go).
-//     The caller keeps them close to the log with Tracker.AdvanceDisputes. If the list fails on an event,
+//     The caller keeps them close to the log with Tracker.AdvanceDisputes, in rounds. If the list fails on an event,
 //     it logs that and is built again. A question with a single plain claim is counted without reading
 //     that (resolve.go). An embedded node builds the list on demand (needs.go).
 //   - The ledger, which has the verdict on every question under the positions of its records (ledger.go).
