@@ -9,7 +9,8 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
-const flats = 10
+// Each of the flats gets a dispute, beside those that a fixture begins with.
+const flats, givenDisputes = 10, 1
 
 // offerAll has a source state its own rent for each flat.
 func (f *fixture) offerAll(source int) {
@@ -37,7 +38,7 @@ func TestARoundEndsAlthoughWritesGoOn(t *testing.T) {
 	if steps < flats/2 {
 		t.Errorf("the round ended after %d steps, before its questions were resolved", steps)
 	}
-	if listed := f.disputes(disputes.ConflictsRequest{}); len(listed) != flats {
+	if listed := f.disputes(disputes.ConflictsRequest{}); len(listed) != flats+givenDisputes {
 		t.Errorf("a read finds the disputes %q", listed)
 	}
 }
@@ -85,7 +86,7 @@ func TestTheBackgroundWorkMakesWayForARead(t *testing.T) {
 		return false
 	})
 
-	if got := <-total; err != nil || !more || steps != 1 || got != flats {
+	if got := <-total; err != nil || !more || steps != 1 || got != flats+givenDisputes {
 		t.Errorf("after %d steps, more is %t and the read finds %d disputes: %v", steps, more, got, err)
 	}
 }
