@@ -21,7 +21,7 @@
 //     turns a request away, the SDK repeats it, and the latency covers both.
 //   - Claims are new in each run: 1,000 subjects, with 20 claims of 5 different texts
 //     for each question. Up to 100,000 are signed, and any proofs of work are made,
-//     before the clock starts.
+//     before the clock starts. The writers of the scenario sustained have also connected by then.
 //   - Reads alternate between a claim by its hash, the skeptic's answer to a question,
 //     and ten claims on a subject. Each is about a claim that is chosen at random.
 //   - With Options.Rounds, the scenario concurrent repeats its three phases, and each latency is

@@ -115,6 +115,13 @@ func (c *leanConn) exchange(path string, body []byte) (status int, err error) {
 	return head.status, nil
 }
 
+// open connects ahead of the first request, which reports the cause if that has failed.
+func (c *leanConn) open() {
+	if c != nil && c.conn == nil {
+		_ = c.connect()
+	}
+}
+
 func (c *leanConn) connect() error {
 	dialer := &net.Dialer{Timeout: c.patience}
 	dial := dialer.DialContext

@@ -110,3 +110,24 @@ func TestALeanConnectionLeavesANodeThatHangsToTheSDK(t *testing.T) {
 		t.Errorf("after its rest: %v", err)
 	}
 }
+
+func TestWritersConnectBeforeTheirFirstRequest(t *testing.T) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer server.Close()
+	roots := x509.NewCertPool()
+	roots.AddCert(server.Certificate())
+
+	lean, err := newLeanConn(t.Context(), server.URL, &Options{RootCAs: roots})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer lean.close()
+
+	s := &scenario{writers: []*worker{{lean: lean}, {}}}
+	s.connectWriters()
+	opened := lean.conn
+
+	if _, err := lean.send("/", nil); err != nil || opened == nil || lean.conn != opened {
+		t.Errorf("the request used %v, and %v was open: %v", lean.conn, opened, err)
+	}
+}

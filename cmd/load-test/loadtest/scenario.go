@@ -93,7 +93,21 @@ func (s *scenario) prepare(ctx context.Context) (err error) {
 	}
 	s.supply = newSupply(ctx, s.corpus, s.options.Batch, 0, s.requests())
 	s.result.Signing = s.supply.method
+
+	if s.name == Sustained {
+		s.connectWriters()
+	}
 	return nil
+}
+
+// connectWriters makes the TLS handshakes before the clock starts. Those of 256 writers take two cores about half
+// a second, mostly in the tester, and would count as the latency of the first writes.
+func (s *scenario) connectWriters() {
+	var connecting sync.WaitGroup
+	for _, w := range s.writers {
+		connecting.Go(w.lean.open)
+	}
+	connecting.Wait()
 }
 
 func (s *scenario) close() {
