@@ -65,7 +65,7 @@ var goals = []goal{
 	ofBareNode(pacedAnswers),
 	ofBareNode(shortUpdates),
 	ofBareNode(shortAnswers),
-	{rateOf(writesBy16), atLeast, 0.7, cell{nameEtcd, rateOf(writesBy16)}},
+	{rateOf(writesBy16), atLeast, 1, cell{nameEtcd, rateOf(writesBy16)}},
 	{rateOf(shortAnswers), atLeast, 1, cell{nameEtcd, rateOf(shortAnswers)}},
 	{rateOf(applicationAnswers), atLeast, 0.7, cell{nameEtcd, rateOf(applicationAnswers)}},
 	ofBaseline(airportsTable, atMost),
