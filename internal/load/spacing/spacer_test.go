@@ -255,7 +255,7 @@ func TestAStallDoesNotEndSpacingThatHasSucceeded(t *testing.T) {
 	for name, trouble := range map[string]func(*gate) (open time.Duration){
 		"a short stall": func(g *gate) time.Duration { g.stall(150 * ms); return 0 },
 		"a long stall":  func(g *gate) time.Duration { g.stall(900 * ms); return 0 },
-		"a slow spell":  func(g *gate) time.Duration { return g.write(10*ms, 900*ms) },
+		"a backlog":     func(g *gate) time.Duration { return g.write(10*ms, 900*ms) + g.write(ms, 720*ms) },
 		"a stall every few seconds": func(g *gate) (open time.Duration) {
 			for range 5 {
 				g.stall(500 * ms)
@@ -281,6 +281,13 @@ func TestAShortfallThatLastsEndsSpacing(t *testing.T) {
 	g.stall(g.Policy.Stall + ms)
 	if !g.due.IsZero() {
 		t.Error("the first write after a long pause is taken for the same load")
+	}
+}
+
+func TestASlightShortfallTakesTheSuccessBack(t *testing.T) {
+	g := provenGate(t)
+	if open := g.write(2200*us, g.Policy.Trial); open == 0 || g.toleratedStall() > 0 {
+		t.Errorf("after a trial with a tenth fewer writes, the gate was open for %v and tolerates %v", open, g.toleratedStall())
 	}
 }
 
