@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -258,12 +259,15 @@ func TestANodeThatWasBusyForLongKeepsSavingWhileTheStreamLasts(t *testing.T) {
 	// Each letter is a second: the node is busy at "B", and takes writes at "B" and "w".
 	for seconds, want := range map[string]bool{
 		"BBBBBBwwwwwwwwwwwwwwwwwwww":  true,
-		"BBBwBBBwwww":                 true,
+		"BBBwBBBBwww":                 true,
 		"BBBwwww":                     false,
 		"BwwwBwwwBwwwBwwwBwwwBwwwBww": false,
 		"wwwwwwwwww":                  false,
 		"BBBBBBww.":                   false,
 		"BBBBBBww..ww":                false,
+
+		"BBBBBB" + strings.Repeat(strings.Repeat("w", 60)+"B", 10): true,
+		"BBBBBB" + strings.Repeat("w", 301):                        false,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var load Load
