@@ -56,7 +56,7 @@ type snapshotter struct {
 
 // run works until the node stops.
 func (s *snapshotter) run() {
-	runAll(s.takeSnapshots, s.freeReplacedFiles, s.watchKeptLog, s.keepReclaimingExpired, s.keepRemovingSpareSnapshots, s.keepShrinkingLog)
+	runAll(s.takeSnapshots, s.renewSnapshots, s.freeReplacedFiles, s.watchKeptLog, s.keepReclaimingExpired, s.keepRemovingSpareSnapshots, s.keepShrinkingLog)
 }
 
 // takeSnapshots takes a snapshot whenever one is due, so that the raft log can let
@@ -64,22 +64,32 @@ func (s *snapshotter) run() {
 // all at once.
 func (s *snapshotter) takeSnapshots() {
 	defer s.freer.FreeAll()
+	for timing.Sleep(s.ctx, s.cfg.SnapshotInterval+rand.N(s.cfg.SnapshotInterval)) == nil {
+		s.attempt(s.snapshotIfDue)
+	}
+}
+
+// renewSnapshots takes a snapshot when a follower has refused the last one. It has a goroutine of its own, so that
+// it can hurry the removal which a routine snapshot is waiting for.
+func (s *snapshotter) renewSnapshots() {
 	for {
-		interval := s.cfg.SnapshotInterval
-		take := s.snapshotIfDue
 		select {
-		case <-time.After(interval + rand.N(interval)):
 		case index := <-s.snapshotGuard.refusedAsOutdated():
-			take = func() error { return s.renewSnapshot(index) }
+			s.attempt(func() error { return s.renewSnapshot(index) })
 		case <-s.ctx.Done():
 			return
 		}
-		if s.disk.Err() != nil { // a look at the files may hang like the disk
-			continue
-		}
-		if err := take(); err != nil && s.ctx.Err() == nil {
-			s.log.Warn("no snapshot was taken", "error", err)
-		}
+	}
+}
+
+// attempt takes a snapshot that is tried again later, and so only logs a failure.
+func (s *snapshotter) attempt(take func() error) {
+	if s.disk.Err() != nil { // a look at the files may hang like the disk
+		return
+	}
+
+	if err := take(); err != nil && s.ctx.Err() == nil {
+		s.log.Warn("no snapshot was taken", "error", err)
 	}
 }
 

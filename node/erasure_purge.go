@@ -81,6 +81,7 @@ type purger struct {
 	storage interface {
 		DiskTrouble() error
 		PurgeIndex() uint64
+		hurryRemovals() (done func())
 		newestSnapshot() (index, term uint64, err error)
 	}
 	replayer interface {
@@ -298,6 +299,10 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 		return err
 	}
 	p.abandonLogBackups()
+
+	done := p.storage.hurryRemovals() // each step of a removal makes the copy of the log begin again
+	defer done()
+
 	if err = p.logs.Purge(ctx, p.index); errors.Is(err, raftlog.ErrReopen) {
 		p.life.requestRestart(err)
 	}
