@@ -197,6 +197,7 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 			s, err = c.version(ctx, versions.Previous.Build)
 			s.title = "version " + versions.Previous.Name
 		}
+		s.settings = map[string]string{"log-store": cmp.Or(c.settings["log-store"], "boltdb")} // its default may be another
 	case nameTLS:
 		s, err = c.version(ctx, c.Program)
 		s.title, s.settings = "bare StemeDB with TLS", c.settings
