@@ -2,6 +2,7 @@ package index
 
 import (
 	"errors"
+	"math"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -90,7 +91,9 @@ func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 	if err := db.Flush(); err != nil { // so that reads go through the cache of blocks
 		t.Fatal(err)
 	}
-	// Pebble compacts the new table because of its deletions, but only once it has counted them.
+	if _, err := db.CompactFrom(t.Context(), nil, math.MaxUint64); err != nil {
+		t.Fatal(err)
+	}
 	wait.For(t, "Pebble's compaction, whose reads would count too, has ended", func() bool {
 		m := db.db.Metrics()
 		return m.Levels[0].TablesCount == 0 && m.Compact.NumInProgress == 0
