@@ -10,8 +10,8 @@ var orderedSpaces = [256]bool{spaceClaim: true, spaceTree: true, spaceAll: true}
 
 // shapeTables says how Pebble arranges its tables. The format does not depend on any of it.
 //
-// More sublevels in level 0, larger blocks and MinLZ would each save compactions too, but make the reads of a
-// million claims slower by more than 5 %.
+// More sublevels in level 0, larger blocks and MinLZ would each save work too, but make the reads of a million
+// claims dearer: by a tenth or more for the last two, and by another table to look into for each sublevel.
 func shapeTables(po *pebble.Options) {
 	po.L0CompactionThreshold = 4
 	po.L0StopWritesThreshold = 24
