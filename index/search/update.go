@@ -24,8 +24,8 @@ const (
 	batchQuestions = 4096
 	batchBytes     = 4 << 20
 	longestView    = time.Second
-	// aheadQuestions are read from the store together.
-	aheadQuestions = 256
+	// Up to aheadQuestions are read from the store together, and at first firstAhead.
+	firstAhead, aheadQuestions = 16, 256
 	// maxLanes bounds the goroutines that index a backlog, each of which holds a batch in memory.
 	maxLanes = 4
 )
@@ -72,12 +72,14 @@ func (f *follower) updateWith(ctx context.Context, questions []assertion.Questio
 	defer f.writing.Unlock()
 	questions = slices.Compact(slices.SortedFunc(slices.Values(questions), assertion.Question.Compare))
 	worker := f.config.Budget.Worker(pace.Search, func() bool { return !f.at.Built || f.awaited() })
+	words := knownWords{} // outlasts the rounds, each of which is short on a busy node
 	for more := true; more; more = len(questions) > 0 {
 		if err := f.waitForDisk(ctx); err != nil {
 			return err
 		}
 		var round []*pendingBatch
 		round, questions = f.divide(questions, f.lanes(), known)
+		round[0].words = words
 		if err := f.withView(ctx, func(view *index.View) error { return f.fillAll(ctx, view, round, worker.Step) }); err != nil {
 			return err
 		}
@@ -145,6 +147,8 @@ type pendingBatch struct {
 	// questions are those that it has yet to revise.
 	questions []assertion.Question
 	updateHints
+	// words, unless it is nil, has what earlier batches have learnt.
+	words knownWords
 
 	batch            *segments.Batch
 	at               checkpoint // a copy of the follower's
@@ -158,20 +162,28 @@ type pendingBatch struct {
 func (u *pendingBatch) fill(ctx context.Context, view *index.View, step func(context.Context) error) error {
 	u.batch = spareBatches.Get().(*segments.Batch)
 	u.at, u.view, u.publishedThrough, u.reader = u.follower.at, view, view.PublishedThrough(), newFactReader(view)
+	if u.words != nil {
+		u.reader.words = u.words
+	}
 	if donor := u.follower.donor; donor != nil {
 		u.donor = new(*donor) // which has its own failures
 	}
 	return u.follower.open.inspect(func(before *Snapshot) error {
 		u.before = before
-		for n, began := 0, time.Now(); len(u.questions) > 0 && u.batch.Size() < batchBytes && (n == 0 || time.Since(began) < longestView); n++ {
+		began, readUpTo := time.Now(), 0
+		for n := 0; len(u.questions) > 0 && u.batch.Size() < batchBytes && (n == 0 || time.Since(began) < longestView); n++ {
 			if err := step(ctx); err != nil {
 				return err
 			}
-			if n%aheadQuestions == 0 {
-				if err := view.ReadAhead(u.toBeRead(u.questions[:min(len(u.questions), aheadQuestions)])); err != nil {
+
+			if n == readUpTo {
+				ahead := min(len(u.questions), toReadAhead(n, time.Since(began)))
+				if err := view.ReadAhead(u.toBeRead(u.questions[:ahead])); err != nil {
 					return err
 				}
+				readUpTo += ahead
 			}
+
 			if err := u.revise(u.questions[0]); err != nil {
 				return err
 			}
@@ -180,6 +192,17 @@ func (u *pendingBatch) fill(ctx context.Context, view *index.View, step func(con
 		u.batch.Seal()
 		return ctx.Err()
 	})
+}
+
+// toReadAhead is how many more questions a view has time for, judging by how long some have taken. On a busy node
+// that is far fewer than aheadQuestions, and the rest would be read again with the next view.
+func toReadAhead(done int, took time.Duration) int {
+	if done == 0 {
+		return firstAhead
+	}
+
+	each := max(took/time.Duration(done), time.Nanosecond)
+	return int(min(max((longestView-took)/each, 1), aheadQuestions))
 }
 
 func (u *pendingBatch) revise(q assertion.Question) error {
