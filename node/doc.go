@@ -11,7 +11,7 @@
 //	    ↓
 //	operations   purger  backupSource  jobHost  termWatch  actionRouter
 //	    ↓
-//	membership   membership  autopilotRunner  founder  discovery  historyCheck
+//	membership   quorumGuard  membership  autopilotRunner  founder  discovery  historyCheck
 //	    ↓
 //	leadership   memberChanges  formatRaiser  termStarter  handover  handoverWatch  isolationWatch  fastElection  floorUpgrade
 //	    ↓
@@ -42,7 +42,8 @@
 // The packages below this one store the raft log (raftlog), say how much of it followers need
 // (catchup), watch the disk (disk), identify and lock a data directory (identity, datadir), make and
 // restore backups (backup, recovery), do the leader's background work (jobs), measure lag and
-// judge the members (health), and say what a node with old data may do (floor).
+// judge the members (health), say which changes of the voters are safe (quorum), and what a node with
+// old data may do (floor).
 //
 // # Rules for all parts
 //

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/quorum"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -34,10 +35,13 @@ type autopilotRunner struct {
 	fsm    *fsm.FSM
 	roster *health.Roster
 
-	consensus  *consensusState
-	peers      *peerDirectory
-	identity   interface{ nonVoter() bool }
-	health     interface{ membersHealth() []memberHealth }
+	consensus *consensusState
+	peers     *peerDirectory
+	identity  interface{ nonVoter() bool }
+	health    interface {
+		membersHealth() []memberHealth
+		quorumMembers() []quorum.Member
+	}
 	membership interface {
 		guardedRaft() autopilot.Raft
 		removeMember(ctx context.Context, id raft.ServerID, req MemberRequest) (MemberResponse, error)
@@ -158,15 +162,16 @@ func (p *autopilotDelegate) GetNodeTypes(_ *autopilot.Config, s *autopilot.State
 // non-voter becomes one, if it answers and the rest keeps a quorum.
 func (p *autopilotDelegate) CalculatePromotionsAndDemotions(c *autopilot.Config, s *autopilot.State) (changes autopilot.RaftChanges) {
 	now := time.Now()
-	members := p.peers.memberStates()
+	members := p.health.quorumMembers()
 	for id, server := range s.Servers {
 		replica := server.Server.NodeType == readReplica
+		demotion := quorum.Change{ID: string(id)}
 		switch {
 		case server.State == autopilot.RaftNonVoter && !replica && server.Health.IsStable(now, c.ServerStabilizationTime):
 			changes.Promotions = append(changes.Promotions, id)
-		case server.State == autopilot.RaftVoter && replica && p.peers.answersHeartbeats(string(id)) && quorumGuard(withSuffrage(members, string(id), false), "demoting", false) == nil:
+		case server.State == autopilot.RaftVoter && replica && p.peers.answersHeartbeats(string(id)) && quorum.Check(members, demotion) == nil:
 			changes.Demotions = append(changes.Demotions, id)
-			members = withSuffrage(members, string(id), false)
+			members = demotion.After(members)
 		}
 	}
 	return changes

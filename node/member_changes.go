@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/quorum"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -37,6 +38,9 @@ type membership struct {
 		awaitReport(ctx context.Context, req MemberRequest)
 		caughtUp(id string) error
 	}
+	guard interface {
+		check(ctx context.Context, change quorum.Change) error
+	}
 	changes interface {
 		forgetDemotion(id raft.ServerID)
 		lockMember(ctx context.Context, name string) (server raft.Server, unlock func(), err error)
@@ -44,6 +48,29 @@ type membership struct {
 		reconfigure(ctx context.Context, req MemberRequest, begin func() raft.IndexFuture) (index uint64, err error)
 		rememberDemotion(id raft.ServerID, index uint64)
 		unnotifiedDemotion(id raft.ServerID) (index uint64, found bool)
+	}
+}
+
+// changeVoters begins a change that may give or take a vote, unless it would cost the majority. Every such change
+// goes through here, whether an operator, a newcomer or the autopilot asks for it. The members are locked.
+func (m *membership) changeVoters(ctx context.Context, req MemberRequest, change quorum.Change, begin func() raft.IndexFuture) (index uint64, err error) {
+	if err := m.guard.check(ctx, change); err != nil {
+		return 0, err
+	}
+
+	return m.changes.reconfigure(ctx, req, begin)
+}
+
+// unlessForced is for the refusal of a precaution about a member, and drops it if the request has force. The
+// refusal offers force only if the member answers, since one that does not can neither vote nor lead.
+func unlessForced(req MemberRequest, refusal error, answers bool) error {
+	switch {
+	case refusal == nil || req.Force:
+		return nil
+	case answers:
+		return fmt.Errorf("%w; force skips this precaution", refusal)
+	default:
+		return refusal
 	}
 }
 
@@ -121,10 +148,13 @@ func (m *membership) removeFormerMember(ctx context.Context, newcomer transport.
 		if at := m.peers.addressOf(s); m.peers.memberAnswers(ctx, s, at) {
 			return fmt.Errorf("%w: the node %s answers at %s: give the one at %s a name of its own", transport.ErrRefused, newcomer.NodeID, at, newcomer.ClusterAddr)
 		}
-		if err := quorumGuard(without(m.peers.memberStates(), string(s.ID)), "replacing "+newcomer.NodeID+", whose data is gone,", false); err != nil {
+
+		removal := MemberRequest{Action: transport.ActionRemove, NodeID: newcomer.NodeID}
+
+		index, err := m.removeServer(ctx, removal, s.ID, "replacing "+newcomer.NodeID+", whose data is gone,")
+		if errors.Is(err, cluster.ErrQuorumAtRisk) || errors.Is(err, cluster.ErrMembership) {
 			return fmt.Errorf("%w: %w", transport.ErrRefused, err)
 		}
-		index, err := m.changes.reconfigure(ctx, MemberRequest{Action: transport.ActionRemove, NodeID: newcomer.NodeID}, func() raft.IndexFuture { return m.raft.RemoveServer(s.ID, 0, timeLeft(ctx)) })
 		if err != nil {
 			return err
 		}

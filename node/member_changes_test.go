@@ -173,14 +173,7 @@ func TestTheGuardsOfALeader(t *testing.T) {
 		refused(MemberRequest{Action: "dance"}, cluster.ErrMembership)
 		dead := c.follower()
 		c.halt(c.number(dead))
-		waitFor(t, func() bool {
-			for _, s := range leader.peers.memberStates() {
-				if s.id == dead.member {
-					return !s.live
-				}
-			}
-			return false
-		})
+		waitFor(t, func() bool { return !leader.peers.answersHeartbeats(dead.member) })
 		live := c.follower()
 		for _, action := range []string{transport.ActionRemove, transport.ActionDemote} {
 			refused(MemberRequest{Action: action, NodeID: live.id}, cluster.ErrQuorumAtRisk)

@@ -239,12 +239,13 @@ func (c *historyCheck) lacksMajority(except string) string {
 	}
 	voters := 0
 	var have []string
-	for _, s := range c.peers.memberStates() {
-		if !s.voter {
+	for _, s := range c.consensus.servers() {
+		if s.Suffrage != raft.Voter {
 			continue
 		}
 		voters++
-		if name := identity.NameOf(s.id); s.id != except && s.live && agrees[name] {
+		id := string(s.ID)
+		if name := identity.NameOf(id); id != except && c.peers.answersHeartbeats(id) && agrees[name] {
 			have = append(have, name)
 		}
 	}

@@ -124,16 +124,6 @@ func (d *peerDirectory) gossipByID() map[string]gossip.Member {
 	return seen
 }
 
-// memberStates are the members as this leader sees them.
-func (d *peerDirectory) memberStates() []memberState {
-	var all []memberState
-	for _, s := range d.consensus.servers() {
-		id := string(s.ID)
-		all = append(all, memberState{id: id, voter: s.Suffrage == raft.Voter, live: d.answersHeartbeats(id), leader: id == d.member})
-	}
-	return all
-}
-
 // hello introduces this node to the one at an address, and asks who that is.
 func (d *peerDirectory) hello(ctx context.Context, address string) (transport.HelloResponse, error) {
 	return d.client.Hello(ctx, address, d.identity.greeting())

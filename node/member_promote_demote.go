@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/quorum"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -41,17 +42,21 @@ func (m *membership) promote(ctx context.Context, req MemberRequest) (MemberResp
 	if err := unlessForced(req, unfit, m.peers.answersHeartbeats(id)); err != nil {
 		return MemberResponse{}, err
 	}
-	if err := quorumGuard(withSuffrage(m.peers.memberStates(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {
-		return MemberResponse{}, err
-	}
 	if err := m.mayBePromoted(ctx, server); err != nil && !req.Force {
 		return MemberResponse{}, fmt.Errorf("%w: %s cannot become a voter: %s", cluster.ErrMembership, req.NodeID, err.Error())
 	}
-	index, err := m.changes.reconfigure(ctx, req, func() raft.IndexFuture { return m.raft.AddVoter(server.ID, server.Address, 0, timeLeft(ctx)) })
+	index, err := m.promoteServer(ctx, req, server)
 	if err == nil {
 		m.changes.forgetDemotion(server.ID)
 	}
 	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: err == nil}, err
+}
+
+// promoteServer gives a non-voter a vote in raft's configuration. The members are locked.
+func (m *membership) promoteServer(ctx context.Context, req MemberRequest, server raft.Server) (index uint64, err error) {
+	change := quorum.Change{ID: string(server.ID), Voter: true, Force: req.Force, What: "promoting " + identity.NameOf(server.ID)}
+
+	return m.changeVoters(ctx, req, change, func() raft.IndexFuture { return m.raft.AddVoter(server.ID, server.Address, 0, timeLeft(ctx)) })
 }
 
 var errReadReplica = errors.New("it is a read replica by its setting non-voter: start it without")
@@ -89,15 +94,10 @@ func (m *membership) demote(ctx context.Context, req MemberRequest) (MemberRespo
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	if err := quorumGuard(withSuffrage(m.peers.memberStates(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
-		return MemberResponse{}, err
-	}
-	if err := m.refuseSelfRemoval(req); err != nil {
-		return MemberResponse{}, err
-	}
+
 	response := MemberResponse{NodeID: req.NodeID, Changed: server.Suffrage == raft.Voter}
 	if response.Changed {
-		response.Index, err = m.changes.reconfigure(ctx, req, func() raft.IndexFuture { return m.raft.DemoteVoter(server.ID, 0, timeLeft(ctx)) })
+		response.Index, err = m.demoteServer(ctx, req, server)
 	} else {
 		response.Index, err = m.proposer.commitEmpty(ctx) // proves that this configuration is the newest
 	}
@@ -109,6 +109,13 @@ func (m *membership) demote(ctx context.Context, req MemberRequest) (MemberRespo
 		return MemberResponse{}, fmt.Errorf("%w: %s is a non-voter now, but was not told to stay one: repeat this when it answers; a node that is gone is removed, not demoted: %s", cluster.ErrOutcomeUnknown, req.NodeID, err.Error())
 	}
 	return response, nil
+}
+
+// demoteServer takes a voter's vote away in raft's configuration. The members are locked.
+func (m *membership) demoteServer(ctx context.Context, req MemberRequest, server raft.Server) (index uint64, err error) {
+	change := quorum.Change{ID: string(server.ID), Force: req.Force, What: "demoting " + identity.NameOf(server.ID)}
+
+	return m.changeVoters(ctx, req, change, func() raft.IndexFuture { return m.raft.DemoteVoter(server.ID, 0, timeLeft(ctx)) })
 }
 
 // tellHold tells a member that it was demoted at a log index. If that fails, this leader's
@@ -147,20 +154,17 @@ func (r guardedRaft) AddVoter(id raft.ServerID, _ raft.ServerAddress, _ uint64, 
 		if says.NonVoter {
 			return 0, fmt.Errorf("%s stays a non-voter: it has just been demoted, or started as a read replica", identity.NameOf(id))
 		}
-		return r.members.changes.reconfigure(ctx, MemberRequest{Action: transport.ActionPromote, NodeID: string(id)}, func() raft.IndexFuture { return r.Raft.AddVoter(id, s.Address, 0, timeLeft(ctx)) })
+		return r.members.promoteServer(ctx, MemberRequest{Action: transport.ActionPromote, NodeID: string(id)}, s)
 	})
 }
 
 // DemoteVoter makes a voter a non-voter, if it was started as a read replica.
 func (r guardedRaft) DemoteVoter(id raft.ServerID, _ uint64, _ time.Duration) raft.IndexFuture {
-	return r.change(id, raft.Voter, func(ctx context.Context, _ raft.Server, says transport.HelloResponse) (uint64, error) {
+	return r.change(id, raft.Voter, func(ctx context.Context, s raft.Server, says transport.HelloResponse) (uint64, error) {
 		if !says.ReadReplica {
 			return 0, fmt.Errorf("%s stays a voter: it has just been promoted", identity.NameOf(id))
 		}
-		if err := quorumGuard(withSuffrage(r.members.peers.memberStates(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {
-			return 0, err
-		}
-		return r.members.changes.reconfigure(ctx, MemberRequest{Action: transport.ActionDemote, NodeID: string(id)}, func() raft.IndexFuture { return r.Raft.DemoteVoter(id, 0, timeLeft(ctx)) })
+		return r.members.demoteServer(ctx, MemberRequest{Action: transport.ActionDemote, NodeID: string(id)}, s)
 	})
 }
 

@@ -2,11 +2,10 @@ package node
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/quorum"
 )
 
 // remove takes a node out of the cluster for good.
@@ -25,23 +24,23 @@ func (m *membership) removeMember(ctx context.Context, id raft.ServerID, req Mem
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	if err := quorumGuard(without(m.peers.memberStates(), string(id)), "removing "+req.NodeID, req.Force); err != nil {
+
+	index, err := m.removeServer(ctx, req, id, "removing "+req.NodeID)
+	if err != nil {
 		return MemberResponse{}, err
 	}
-	if err := m.refuseSelfRemoval(req); err != nil {
-		return MemberResponse{}, err
-	}
-	index, err := m.changes.reconfigure(ctx, req, func() raft.IndexFuture { return m.raft.RemoveServer(id, 0, timeLeft(ctx)) })
+
+	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: true, Detail: "it serves nothing any more until `stemectl cluster join` adds it again"}, nil
+}
+
+// removeServer takes a member out of raft's configuration. what names that in a refusal. The members are locked.
+func (m *membership) removeServer(ctx context.Context, req MemberRequest, id raft.ServerID, what string) (index uint64, err error) {
+	change := quorum.Change{ID: string(id), Force: req.Force, What: what}
+
+	index, err = m.changeVoters(ctx, req, change, func() raft.IndexFuture { return m.raft.RemoveServer(id, 0, timeLeft(ctx)) })
 	if err == nil {
 		m.changes.forgetDemotion(id)
 	}
-	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: err == nil, Detail: "it serves nothing any more until `stemectl cluster join` adds it again"}, err
-}
 
-// refuseSelfRemoval refuses that the leader takes its own vote away.
-func (m *membership) refuseSelfRemoval(req MemberRequest) error {
-	if req.NodeID == m.id && !req.Force {
-		return fmt.Errorf("%w: %s leads: transfer the leadership first", cluster.ErrMembership, m.id)
-	}
-	return nil
+	return index, err
 }

@@ -87,6 +87,7 @@ type Node struct {
 	floorUpgrade  floorUpgrade
 
 	// Membership and admission.
+	guard      quorumGuard
 	membership membership
 	autopilot  autopilotRunner
 	founder    founder

@@ -206,9 +206,12 @@ func (n *Node) wireLeadership() {
 }
 
 func (n *Node) wireMembership() {
+	n.guard = quorumGuard{
+		nodeInfo: n.nodeInfo, ownSyncs: &n.syncs.own, consensus: &n.consensus, peers: &n.peers, health: &n.health, proposer: &n.proposer,
+	}
 	n.membership = membership{
 		nodeInfo: n.nodeInfo, raft: n.raft, consensus: &n.consensus, peers: &n.peers, proposer: &n.proposer, format: &n.format,
-		identity: &n.identity, health: &n.health, changes: &n.changes,
+		identity: &n.identity, health: &n.health, guard: &n.guard, changes: &n.changes,
 	}
 	n.autopilot = autopilotRunner{
 		nodeInfo: n.nodeInfo, fsm: n.storage.fsm, roster: n.roster, consensus: &n.consensus, peers: &n.peers,

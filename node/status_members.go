@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/quorum"
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 
@@ -154,14 +155,30 @@ func (j *memberJudge) liveVoters() (live, voters int) {
 	return live, voters
 }
 
-// awaitReport gives the member that a request names time to report that it is healthy. The leader
+// quorumMembers are the members as this leader sees them for a change of the voters.
+func (j *memberJudge) quorumMembers() []quorum.Member {
+	var all []quorum.Member
+	for _, m := range j.membersHealth() {
+		all = append(all, quorum.Member{
+			ID: m.id, Name: identity.NameOf(m.id), Voter: m.Voter, Leader: m.id == j.member,
+			InContact: j.peers.answersHeartbeats(m.id), DiskLow: m.DiskLow, Problem: m.ReplicationProblem(j.lagLimit()),
+		})
+	}
+
+	return all
+}
+
+// reportTimeout is how long a leader waits for a member's report that it is healthy. The leader
 // learns that up to two renewals after the member itself has become ready.
+const reportTimeout = 3 * health.RenewInterval
+
+// awaitReport gives the member that a request names time to report that it is healthy.
 func (j *memberJudge) awaitReport(ctx context.Context, req MemberRequest) {
 	server, err := j.consensus.memberNamed(req.NodeID)
 	if err != nil || req.Force {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, 3*health.RenewInterval)
+	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 	id := string(server.ID)
 	j.waitUntil(ctx, func() bool { return !j.peers.answersHeartbeats(id) || j.caughtUp(id) == nil })

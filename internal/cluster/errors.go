@@ -75,8 +75,8 @@ func (erased) Unwrap() error { return ErrNotFound }
 var (
 	// ErrNoMember means that no node of that name is a member.
 	ErrNoMember = errors.New("the cluster has no such member")
-	// ErrQuorumAtRisk means that the change would leave fewer live voters than a
-	// majority needs, or no voter at all.
+	// ErrQuorumAtRisk means that the change would leave no majority of voters that
+	// answer and keep up, or no voter at all.
 	ErrQuorumAtRisk = errors.New("the change would lose the quorum")
 	// ErrMembership means that the change does not fit the state of the cluster,
 	// for the reason given.

@@ -27,7 +27,7 @@ type clusterFault struct {
 var clusterFaults = []clusterFault{
 	{cluster.ErrOutcomeUnknown, v1.CodeOutcomeUnknown, "it is safe to send the same claims again, because none is stored twice", ""}, // first: it may wrap one of the others
 	{cluster.ErrNoMember, v1.CodeMemberNotFound, "see GET /v1/cluster for the members", "node"},
-	{cluster.ErrQuorumAtRisk, v1.CodeQuorumAtRisk, "nothing was changed; GET /v1/cluster shows which voters answer", "node"},
+	{cluster.ErrQuorumAtRisk, v1.CodeQuorumAtRisk, "nothing was changed; GET /v1/cluster shows which voters answer and keep up", "node"},
 	{cluster.ErrMembership, v1.CodeMembershipConflict, "GET /v1/cluster shows the state of the members", "node"},
 	{cluster.ErrLogGap, v1.CodeLogGap, "take a full backup", "after"},
 	{cluster.ErrLogUnchanged, v1.CodeLogUnchanged, "nothing needs to be done: the backup before holds everything", ""},

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -49,6 +50,20 @@ func (m Member) Problem(limit time.Duration) string {
 	default:
 		return ""
 	}
+}
+
+// ReplicationProblem is Problem without the reasons that let a member go on storing the leader's entries: little
+// disk space, an old format, and broken links that only an election would need. Removing another member may be
+// what ends those.
+func (m Member) ReplicationProblem(limit time.Duration) string {
+	m.DiskLow = false
+
+	reported := m.Standing.Problem
+	if reported == OldFormat || strings.HasPrefix(reported, CannotReach) || strings.HasPrefix(reported, CannotBeCalled) {
+		m.Standing.Problem = ""
+	}
+
+	return m.Problem(limit)
 }
 
 // Judge reports whether all members are healthy, and how many voters may be lost while writes

@@ -44,3 +44,28 @@ func TestHowManyVotersMayBeLost(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlySomeProblemsKeepAMemberFromReplicating(t *testing.T) {
+	const limit = 8 * time.Second
+
+	for _, tc := range []struct {
+		reported string
+		lag      time.Duration
+		want     string
+	}{
+		{"", limit, ""},
+		{OldFormat, 0, ""},
+		{CannotReach + "n2", 0, ""},
+		{CannotBeCalled + "n2", 0, ""},
+		{CannotReach + "n2", limit + 1, Behind},
+		{Behind, 0, Behind},
+		{Stopping, 0, Stopping},
+		{DiskTrouble, 0, DiskTrouble},
+		{"has a problem that a newer version knows", 0, "has a problem that a newer version knows"},
+	} {
+		m := Member{Answers: true, DiskLow: true, Standing: cluster.SelfReport{Measured: true, Lag: tc.lag, Problem: tc.reported}}
+		if got := m.ReplicationProblem(limit); got != tc.want {
+			t.Errorf("%q with a lag of %v: got %q, want %q", tc.reported, tc.lag, got, tc.want)
+		}
+	}
+}
