@@ -8,7 +8,7 @@
 // Half of the seeds let replaced claims expire.
 //
 // In its run (simulate.go), two users work through the Go SDK and the commands of stemectl while faults
-// follow each other (faults.go, faults_disk.go). One node then rebuilds its derived files, and all are compared.
+// follow each other (faults*.go). One node then rebuilds its derived files, and all are compared.
 // Users work on two kinds of data. On their own subjects they know the right answers (actions_own.go). On
 // shared subjects they get in each other's way (actions_shared.go), and the nodes only have to agree.
 //
@@ -24,6 +24,8 @@
 //   - Expiry comes to an end after any faults, and changes no answer or conditional write (check_expiry.go).
 //   - Once the purge is done, no data directory holds an erased name (check_erasure.go).
 //   - Backups that were taken during faults can be verified (actions_admin.go).
+//   - No removal or demotion beside slow or frozen members stops the writes, and a dead member can be removed
+//     or replaced beside them (faults_members.go).
 //   - No loop of requests spins, and a running node answers its operator at once (check_progress.go). A busy
 //     loop, or a wait for the network under a mutex that somebody else needs, stops the simulated clock. The
 //     watchdog of package sim then ends the seed with the stacks of all goroutines.

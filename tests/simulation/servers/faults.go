@@ -34,6 +34,9 @@ var faults = []fault{
 	{"an empty disk", (*simulation).emptyDisk, true},
 	{"an older disk", (*simulation).rollBack, true},
 	olderDiskInMajority,
+	{"a removal beside faulty members", (*simulation).removeBesideFaults, false},
+	{"a demotion beside faulty members", (*simulation).demoteBesideFaults, false},
+	{"a replacement beside a faulty member", (*simulation).replaceBesideFaults, true},
 }
 
 // inject lets a fault begin, last for a while, and end.

@@ -48,10 +48,14 @@ func (s *simulation) outdatedCopy(ctx context.Context, victim *machine) diskImag
 
 // writeMarker stores a claim, whatever the users are doing.
 func (s *simulation) writeMarker(ctx context.Context) {
-	writer, err := s.sdk(rootSecret, s.machines...).Writer("operations", assertion.Expert, signingKey("operator"))
+	s.writeMarkerThrough(ctx, s.machines, patience)
+}
+
+func (s *simulation) writeMarkerThrough(ctx context.Context, machines []*machine, limit time.Duration) {
+	writer, err := s.sdk(rootSecret, machines...).Writer("operations", assertion.Expert, signingKey("operator"))
 	must(err)
 
-	s.eventually(patience, func() error {
+	s.eventually(limit, func() error {
 		written, err := writer.Set(ctx, "maintenance", "began", time.Now())
 		if err != nil {
 			return fmt.Errorf("a majority takes no write: %w", err)
