@@ -35,6 +35,7 @@ const (
 	states   = "assert|add|set|put|write"
 	changes  = "update|edit|change|correct|fix|modify|replace"
 	queries  = "query|list|ls|subjects|claims|history|disputes|table|filter|where|get|show"
+	drains   = "drain|cordon|decommission"
 	settings = "config|configure|settings|default|defaults"
 )
 
@@ -45,7 +46,9 @@ const (
 	undoNote     = "stemectl source imports lists the imports, and stemectl history the latest claims and decisions."
 	unitNote     = "Once a predicate has a unit, values in other units are converted. Setting it replaces the predicate's schema."
 	backupNote   = "A backup is named by the path that stemectl backup create has printed."
-	asClaimNote  = "As they stand, these words are a claim, which stemectl assert also stores."
+	drainNote    = "For maintenance, stop the node: it drains itself, by handing over leadership and finishing its requests. " +
+		"Otherwise, transfer moves leadership off the leader, demote takes a node's vote until it is promoted, and remove retires it for good."
+	asClaimNote = "As they stand, these words are a claim, which stemectl assert also stores."
 )
 
 const (
@@ -250,4 +253,9 @@ var others = []cli.Correction{
 	{Typed: "restore --last|--latest|--newest", Meant: []string{"backup list", "backup restore BACKUP"}, Note: backupNote},
 	{Typed: "restore --from|--file|--dir|--backup=BACKUP", Meant: []string{"backup restore BACKUP"}, Note: backupNote},
 	{Typed: "backup|backups load|import|apply|revert|rollback BACKUP", Meant: []string{"backup restore BACKUP"}, Note: backupNote},
+	{Typed: "cluster|node|nodes " + drains + " NODE", Meant: drainSteps, Note: drainNote},
+	{Typed: drains + " NODE", Meant: drainSteps, Note: drainNote},
 }
+
+// drainSteps are what a drain is in other systems. None of them is carried out, since only the operator knows which is meant.
+var drainSteps = []string{"cluster transfer", "cluster demote NODE", "cluster remove NODE"}

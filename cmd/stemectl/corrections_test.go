@@ -186,6 +186,11 @@ var everydayGuesses = []guess{
 	{`list values Nuptse height`, 0, `7861`},
 	{`table height --gt 8000`, 2, `\n  stemectl table --where 'height > 8000'$`},
 	{`table --min height=8000`, 2, `\n  stemectl table --where 'PREDICATE >= NUMBER'$`},
+	{`cluster drain db2`, 2, `\n  stemectl cluster transfer\n  stemectl cluster demote db2\n  stemectl cluster remove db2\nFor maintenance, stop the node`},
+	{`cluster drain`, 2, `\n  stemectl cluster remove NODE\nFor maintenance`},
+	{`drain db2`, 2, `\n  stemectl cluster remove db2\nFor maintenance`},
+	{`node drain db2`, 2, `\n  stemectl cluster remove db2\nFor maintenance`},
+	{`nodes decommission db2`, 2, `\n  stemectl cluster remove db2\nFor maintenance`},
 	{`backup load nightly`, 2, `\n  stemectl backup restore nightly\n`},
 
 	// Restoring.

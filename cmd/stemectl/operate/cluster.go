@@ -21,6 +21,8 @@ import (
 func ClusterCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "cluster", Short: "Inspect the cluster and change its members", SuggestFor: []string{"node", "nodes"},
+		Long: `Inspect the cluster and change its members. To drain a node for maintenance, stop it: it hands
+over leadership and finishes its requests. To retire it for good, remove it first.`,
 		Example: `  stemectl cluster status
   stemectl cluster transfer node2`,
 	}
