@@ -101,7 +101,7 @@ services:
 
   haproxy:
     <<: *hardened
-    image: ${HAPROXY_IMAGE:-haproxy:3.2}
+    image: ${HAPROXY_IMAGE:-haproxy:3.4}
     depends_on: [node1, node2, node3] # their names must resolve when it starts
     stop_grace_period: 30s
     ports:

@@ -214,3 +214,18 @@ func TestTheLogsHaveNoNames(t *testing.T) {
 		}
 	})
 }
+
+func TestNodesOfAnotherCAGetNoRequests(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	t.Parallel()
+
+	for _, file := range files[1:] {
+		b := newBalancer(t, file)
+		b.certificate = newBalancer(t, file).certificate
+		b.start(b.startNodes(), nil)
+
+		if got := b.send(defaultRead, ""); got.status < http.StatusInternalServerError || b.takeRequests() != 0 {
+			t.Errorf("with %s, the answer is %+v", file, got)
+		}
+	}
+}

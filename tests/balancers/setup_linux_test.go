@@ -258,15 +258,20 @@ func (b *balancer) logged() string {
 	return string(text)
 }
 
-// issueCertificate makes one certificate for the load balancer and the nodes, and a client that trusts it.
+// issueCertificate makes the load balancer's certificate and a client that trusts it, and returns that of the nodes.
+// As in a real cluster, theirs lacks the name that clients ask for.
 func (b *balancer) issueCertificate() tls.Certificate {
 	authority, err := certs.NewAuthority("test", time.Now(), 48*time.Hour)
 	must(b.t, err)
-	issued, err := authority.NewNode("all", []string{frontHost, "nodes.stemedb.internal"}, time.Now(), 24*time.Hour)
-	must(b.t, err)
-	pair, err := issued.PEM()
-	must(b.t, err)
-	must(b.t, os.WriteFile(b.dir+"/pair.pem", pair, 0o600))
+	issue := func(host string) []byte {
+		issued, err := authority.NewNode("all", []string{host}, time.Now(), 24*time.Hour)
+		must(b.t, err)
+		pair, err := issued.PEM()
+		must(b.t, err)
+		return pair
+	}
+
+	must(b.t, os.WriteFile(b.dir+"/pair.pem", issue(frontHost), 0o600))
 	must(b.t, os.WriteFile(b.dir+"/ca.pem", authority.PEM(), 0o600))
 	trusted := x509.NewCertPool()
 	trusted.AppendCertsFromPEM(authority.PEM())
@@ -281,6 +286,8 @@ func (b *balancer) issueCertificate() tls.Certificate {
 		},
 	}}
 	b.t.Cleanup(b.client.CloseIdleConnections)
+
+	pair := issue("nodes.stemedb.internal")
 	certificate, err := tls.X509KeyPair(pair, pair)
 	must(b.t, err)
 	return certificate

@@ -65,6 +65,16 @@ func TestHAProxyCanRepeatAReadOnEveryOtherNode(t *testing.T) {
 	}
 }
 
+// tests/balancers runs HAProxy 2.6, which skips these lines, and would refuse them without their condition.
+func TestNewerHAProxyDoesNotLookForTheHostHeaderInCertificates(t *testing.T) {
+	file := contents(t, prepared(t, three...).dir)[haproxyFile]
+	defaults, _, _ := strings.Cut(file, "\nfrontend ")
+
+	if !regexp.MustCompile(`\.if version_atleast\(3\.3\)\s+default-server no-sni-auto no-check-sni-auto\s+\.endif`).MatchString(defaults) {
+		t.Errorf("the defaults do not switch the automatic TLS names off:\n%s", defaults)
+	}
+}
+
 func TestPrepareSaysWhenALoadBalancerMustBeReloaded(t *testing.T) {
 	c := cluster{t, t.TempDir()}
 	authority := Request{Rotate: []string{theAuthority}, Force: true}
