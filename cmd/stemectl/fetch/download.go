@@ -1,6 +1,7 @@
 package fetch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,10 +13,18 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/importer/job"
+	"github.com/stemedb/stemedb/internal/net/dial"
 	"github.com/stemedb/stemedb/internal/version"
 )
 
-const maxRedirects = 10
+const (
+	maxRedirects = 10
+	// deadConnectionAfter leaves a busy server the time to answer a ping.
+	deadConnectionAfter = time.Minute
+)
+
+// defaultTransport holds the pool of connections.
+var defaultTransport http.RoundTripper = dial.PingingTransport(deadConnectionAfter)
 
 var (
 	// userInfo has the user and the password of a URL as its second group.
@@ -29,7 +38,7 @@ func (f *Fetcher) download(ctx context.Context, from job.Origin, deadline time.T
 	if err != nil {
 		return in, err
 	}
-	client := http.Client{Transport: f.transport, CheckRedirect: func(next *http.Request, earlier []*http.Request) error {
+	client := http.Client{Transport: cmp.Or(f.transport, defaultTransport), CheckRedirect: func(next *http.Request, earlier []*http.Request) error {
 		next.Header.Del("Referer") // which would have the query
 		if next.URL.Scheme != request.URL.Scheme || next.URL.Host != request.URL.Host {
 			for name := range from.Headers {

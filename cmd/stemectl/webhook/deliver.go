@@ -15,6 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/load/timing"
+	"github.com/stemedb/stemedb/internal/net/dial"
 )
 
 const (
@@ -22,6 +23,14 @@ const (
 	firstPause   = 250 * time.Millisecond
 	longestPause = time.Minute
 )
+
+// sender holds the pool of connections. A dead one is closed before its post times out, so the retry gets a new one.
+var sender = &http.Client{
+	Transport: dial.PingingTransport(postTimeout * 2 / 3),
+	Timeout:   postTimeout,
+	// Following a redirect would turn the post into a GET, and lose the change.
+	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+}
 
 // errRefused is an answer that another try would not change.
 var errRefused = errors.New("the webhook refuses the post")
@@ -62,8 +71,6 @@ func (r *Relay) post(ctx context.Context, body []byte, key string) (retryAfter t
 	request.Header.Set("Content-Type", v1.MediaJSON)
 	request.Header.Set("Idempotency-Key", key)
 	r.Secrets.sign(request.Header, key, time.Now(), body)
-	// Following a redirect would turn the post into a GET, and lose the change.
-	sender := http.Client{Timeout: postTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	response, err := sender.Do(request)
 	if err != nil {
 		if withURL, ok := errors.AsType[*url.Error](err); ok {

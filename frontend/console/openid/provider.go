@@ -17,6 +17,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/net/dial"
 )
 
 // requestTimeout bounds each request to the provider.
@@ -66,7 +67,7 @@ type Provider struct {
 
 // New returns a Provider without asking the provider anything.
 func New(config Config) *Provider {
-	return &Provider{Config: config, http: &http.Client{Timeout: requestTimeout}}
+	return &Provider{Config: config, http: &http.Client{Transport: dial.PingingTransport(requestTimeout), Timeout: requestTimeout}}
 }
 
 // Attempt is one sign-in between its beginning and the browser's return. Only that browser may

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/net/dial"
 )
 
 // Service says where and how to ask for embeddings.
@@ -35,7 +36,16 @@ const (
 	requestTimeout = 10 * time.Minute
 	// longestRetryAfter keeps a wrong header or clock from ending all embedding.
 	longestRetryAfter = 24 * time.Hour
+	// deadConnectionAfter leaves a busy service the time to answer a ping.
+	deadConnectionAfter = 30 * time.Second
 )
+
+// sender holds the pool of connections.
+var sender = &http.Client{
+	Transport: dial.PingingTransport(deadConnectionAfter),
+	// Texts go to the address that the operator named, and nowhere else.
+	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+}
 
 // failure is a request that gave no vectors.
 type failure struct {
@@ -105,9 +115,7 @@ func (s *Service) send(ctx context.Context, address string, texts []string) (*ht
 		request.Header.Set(name, value)
 	}
 	request.Host = cmp.Or(request.Header.Get("Host"), request.Host)
-	// Texts go to the address that the operator named, and nowhere else.
-	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	return client.Do(request)
+	return sender.Do(request)
 }
 
 func failureOf(response *http.Response) *failure {

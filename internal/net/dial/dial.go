@@ -1,4 +1,5 @@
-// Package dial connects to a name, even if its lookup is slow or some of its addresses are silent.
+// Package dial connects to a name, even if its lookup is slow or some of its addresses are silent. It also has
+// the HTTP transport for other people's services, which notices a dead connection.
 //
 // A resolver waits five seconds for a DNS server that is down before it asks the next one. A net.Dialer with a
 // shorter timeout then fails every time, although other programs on the machine find the name.
