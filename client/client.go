@@ -167,8 +167,13 @@ func baseURL(endpoint string) (string, error) {
 
 // transport keeps enough idle connections for many concurrent callers, and
 // does not wait for a machine that is gone. Each try limits the wait for its own answer.
+// It speaks only HTTP/1.1, where a try that times out closes its connection.
 func transport(roots *x509.CertPool) *http.Transport {
+	var protocols http.Protocols
+	protocols.SetHTTP1(true)
+
 	return &http.Transport{
+		Protocols:           &protocols,
 		TLSClientConfig:     &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots},
 		Proxy:               http.ProxyFromEnvironment,
 		DialContext:         dial.Dialer{Timeout: 2 * time.Second}.DialContext,

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
@@ -167,5 +168,41 @@ func TestARunningClientFollowsARotationOfTheCA(t *testing.T) {
 				t.Errorf("step %d: %v", i, err)
 			}
 		}
+	}
+}
+
+func TestNoRequestUsesAConnectionOnWhichOneWasGivenUp(t *testing.T) {
+	first, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+
+	peers := make(chan string, 2)
+	balancer := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		peers <- r.RemoteAddr
+		if first.Err() != nil {
+			_, _ = io.WriteString(w, "{}")
+			return
+		}
+
+		giveUp()
+		<-r.Context().Done()
+	}))
+	balancer.EnableHTTP2 = true
+	balancer.TLS = &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
+	balancer.StartTLS()
+	t.Cleanup(balancer.Close)
+
+	roots := x509.NewCertPool()
+	roots.AddCert(balancer.Certificate())
+	c := newClient(t, []string{balancer.URL}, WithRootCAs(roots))
+
+	if _, err := c.Query(first, Query{}); !errors.Is(err, context.Canceled) {
+		t.Fatalf("the first request: %v", err)
+	}
+	if _, err := c.Query(t.Context(), Query{}); err != nil {
+		t.Fatal(err)
+	}
+
+	if abandoned, next := <-peers, <-peers; next == abandoned {
+		t.Error("both requests had the same connection")
 	}
 }
