@@ -1,5 +1,5 @@
 // Calling the model that extracts claims.
-import { uncached } from "#platform";
+import { globalFetch, uncached } from "#platform";
 import { StemeDBError } from "../errors.js";
 import { retryAfterMs } from "../http/retry.js";
 import { refuse } from "../signing/fields.js";
@@ -69,7 +69,7 @@ function overHttp({ url, name, apiKey, headers, timeoutMs = 300_000, parameters 
 
   /** Sends a request, and again while the service is busy or failing. */
   async function post(request: object, [pause, ...later] = PAUSES_MS): Promise<{ status: number; body: string }> {
-    const response = await fetch(target, {
+    const response = await globalFetch(target, {
       ...uncached(),
       method: "POST",
       headers: { "Content-Type": "application/json", ...(apiKey && { Authorization: `Bearer ${apiKey}` }), ...headers },

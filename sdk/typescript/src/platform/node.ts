@@ -1,6 +1,7 @@
 // The SDK's defaults in Node. package.json chooses between this file and web.ts.
 export { defaultFetch } from "./default-fetch.js";
 export { defaultKey } from "./folder-key.js";
+export { http1Fetch as globalFetch } from "./http1-fetch.js";
 export { PrivateNode } from "./private-node.js";
 
 export function setting(name: string): string | undefined {

@@ -9,8 +9,11 @@ export class PrivateNode {
   }
 }
 
+/** These runtimes look after their connections themselves. */
+export const globalFetch: typeof fetch = (target, init) => fetch(target, init);
+
 export function defaultFetch(): typeof fetch {
-  return (target, init) => fetch(target, init);
+  return globalFetch;
 }
 
 export async function defaultKey(agent: string): Promise<Signer> {
