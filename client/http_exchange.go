@@ -47,6 +47,13 @@ type opened struct {
 	*http.Response
 }
 
+// answerReader reads a streamed answer to its end, as a part of the try. If it returns errBrokeOff, the request is
+// repeated like any other that got no answer. So it must start afresh each time, and hand nothing on before the end.
+type answerReader func(opened) error
+
+// errBrokeOff means that a streamed answer has stopped before its last line.
+var errBrokeOff = errors.New("broke off")
+
 // try sends a request to one node, once, and gives up when no byte of it or of its
 // answer has moved for as long as patience says.
 func (c *Client) try(ctx context.Context, endpoint string, patience time.Duration, k call, out any) error {
@@ -99,6 +106,10 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		*stream = opened{endpoint, resp}
 		return nil
 	}
+	if read, ok := out.(answerReader); ok && resp.StatusCode/100 == 2 {
+		resp.Body = pulse.leave(resp.Body, patience)
+		return read.whole(opened{endpoint, resp})
+	}
 	defer resp.Body.Close()
 	resp.Body = pulse.of(resp.Body)
 	body, err := readAnswer(resp)
@@ -123,6 +134,17 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		return fmt.Errorf("the answer of %s cannot be read: %w", endpoint, err)
 	}
 	return nil
+}
+
+// whole reads an answer and closes it. One that breaks off counts as no answer.
+func (read answerReader) whole(answer opened) error {
+	defer answer.Body.Close()
+
+	err := read(answer)
+	if errors.Is(err, errBrokeOff) {
+		return fmt.Errorf("%w: %w", ErrUnreachable, err)
+	}
+	return err
 }
 
 func (c *Client) noAnswer(endpoint string, err error) error {

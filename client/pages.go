@@ -13,16 +13,13 @@ import (
 
 // Rows walks the rows of a table until the end or the first error. It reads pages of Limit rows, by default v1.MaxLimit,
 // but all further rows of a sorted table at once. No request is open while the loop runs, so that may take its time and
-// write. A row that stays in the table is yielded exactly once. Expired or truncated answers give ErrIncompleteTable,
-// unless the query has AcceptLoss.
+// write. A row that stays in the table is yielded exactly once, even if a page breaks off and is read again. Expired or
+// truncated answers give ErrIncompleteTable, unless the query has AcceptLoss.
 func (c *Client) Rows(ctx context.Context, q TableQuery) iter.Seq2[*v1.TableRow, error] {
 	read := func(from FindQuery) (got listPage[*v1.TableRow], _ error) {
 		q := q
 		q.FindQuery, q.NoTotal = from, true
-		end, err := c.Table(ctx, q, func(*v1.TableHeader) error { return nil }, func(row *v1.TableRow) error {
-			got.entries = append(got.entries, row)
-			return nil
-		})
+		rows, end, err := c.wholeTable(ctx, q)
 		if err != nil {
 			return got, err
 		}
@@ -31,7 +28,7 @@ func (c *Client) Rows(ctx context.Context, q TableQuery) iter.Seq2[*v1.TableRow,
 			return got, fmt.Errorf("%w: %s; %s", ErrIncompleteTable, loss.Detail, loss.Fix("AcceptLoss (strict=false)"))
 		}
 
-		got.cursor, got.after = end.NextCursor, end.NextAfter
+		got.entries, got.cursor, got.after = rows, end.NextCursor, end.NextAfter
 		return got, nil
 	}
 	list := pagedList[*v1.TableRow]{read: read, subject: func(row *v1.TableRow) string { return row.Subject }, unlimited: true}

@@ -22,7 +22,7 @@ const (
 )
 
 // do sends a request until a node answers it, and decodes the answer into out;
-// a *[]byte takes it as it is, an *opened as it comes. After a fault that may pass, or
+// a *[]byte takes it as it is, an *opened or an answerReader as it comes. After a fault that may pass, or
 // a node that hangs, it goes round the other endpoints, then pauses. A retry after
 // `overloaded` also needs a credit. An attempt that has none even after a pause is not sent.
 func (c *Client) do(ctx context.Context, k call, out any) (result error) {

@@ -33,16 +33,24 @@ func (c *Client) sourceReportValues(q Query) url.Values {
 }
 
 func (c *Client) sourceReport(ctx context.Context, query url.Values) (*v1.SourceReport, error) {
-	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/source-report", query: query}, &answer); err != nil {
+	var report *v1.SourceReport
+	read := func(answer opened) (err error) {
+		report, err = readSourceReport(answer)
+		return err
+	}
+
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/source-report", query: query}, answerReader(read)); err != nil {
 		return nil, err
 	}
-	defer answer.Body.Close()
+	return report, nil
+}
+
+func readSourceReport(answer opened) (*v1.SourceReport, error) {
 	for lines := json.NewDecoder(answer.Body); ; {
 		var line v1.SourceReportLine
 		switch err := lines.Decode(&line); {
 		case err != nil:
-			return nil, fmt.Errorf("the report of %s broke off (%w); ask again", answer.endpoint, err)
+			return nil, fmt.Errorf("the report of %s %w (%w); ask again", answer.endpoint, errBrokeOff, err)
 		case line.Error != "":
 			return nil, fmt.Errorf("the report of %s failed: %s", answer.endpoint, line.Error)
 		case line.Report != nil:

@@ -49,16 +49,42 @@ type TableQuery struct {
 // ErrIncompleteTable.
 func (c *Client) Table(ctx context.Context, q TableQuery, header func(*v1.TableHeader) error, row func(*v1.TableRow) error) (*v1.TableEnd, error) {
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/table", query: c.TableValues(q)}, &answer); err != nil {
+	if err := c.do(ctx, c.tableCall(q), &answer); err != nil {
 		return nil, err
 	}
 	defer answer.Body.Close()
+
+	return readTable(answer, header, row)
+}
+
+// wholeTable collects the rows of a table. Since nobody has seen them yet, it can start again if the answer breaks off.
+func (c *Client) wholeTable(ctx context.Context, q TableQuery) (rows []*v1.TableRow, end *v1.TableEnd, _ error) {
+	collect := func(answer opened) (err error) {
+		rows = nil
+		end, err = readTable(answer, func(*v1.TableHeader) error { return nil }, func(row *v1.TableRow) error {
+			rows = append(rows, row)
+			return nil
+		})
+		return err
+	}
+
+	if err := c.do(ctx, c.tableCall(q), answerReader(collect)); err != nil {
+		return nil, nil, err
+	}
+	return rows, end, nil
+}
+
+func (c *Client) tableCall(q TableQuery) call {
+	return call{method: http.MethodGet, path: "/v1/table", query: c.TableValues(q)}
+}
+
+func readTable(answer opened, header func(*v1.TableHeader) error, row func(*v1.TableRow) error) (*v1.TableEnd, error) {
 	for lines := json.NewDecoder(answer.Body); ; {
 		var line v1.TableLine
 		err := lines.Decode(&line)
 		switch {
 		case err != nil:
-			err = fmt.Errorf("%w: the answer of %s broke off (%w); ask again", ErrIncompleteTable, answer.endpoint, err)
+			err = fmt.Errorf("%w: the answer of %s %w (%w); ask again", ErrIncompleteTable, answer.endpoint, errBrokeOff, err)
 		case line.Error != "":
 			err = fmt.Errorf("%w: %s", ErrIncompleteTable, line.Error)
 		case line.Header != nil:

@@ -3,7 +3,7 @@ import { correct } from "./http/correction.js";
 import { readPages } from "./http/pages.js";
 import { findSource } from "./http/source-name.js";
 import { sourceReportOf } from "./http/source-report.js";
-import { refuseGaps, tableLines } from "./http/table.js";
+import { refuseGaps, tableLines, wholeTable } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
 import { type Change, watch } from "./http/watch.js";
 import type { SignedClaim } from "./signing/claim.js";
@@ -294,23 +294,19 @@ export class Client {
 
   /**
    * The rows of a table, which it reads in pages of `limit` rows, but all further rows of a sorted table at once. The loop
-   * may take its time and write, and a row that stays in the table is yielded exactly once. It throws if answers are
-   * expired or truncated, unless `strict` is false.
+   * may take its time and write, and a row that stays in the table is yielded exactly once, even if a page breaks off
+   * and is read again. It throws if answers are expired or truncated, unless `strict` is false.
    */
   async *rows(
     query: Omit<Query<"/v1/table">, "format" | "total"> = {},
     options?: CallOptions,
   ): AsyncGenerator<Schemas["TableRow"]> {
     const pages = readPages(query, true, async (next) => {
-      const rows: Schemas["TableRow"][] = [];
-      let end: Partial<Schemas["TableEnd"]> = {};
-      for await (const line of this.table({ ...next, total: false }, options)) {
-        if (line.row) rows.push(line.row);
-        end = line.end ?? end;
-      }
+      const asked = this.#fresh({ ...next, total: false, format: "ndjson" });
+      const page = await this.#transport.collect({ ...options, path: "/v1/table", ...asked }, wholeTable);
 
-      if (query.strict !== false) refuseGaps(end);
-      return { entries: rows, end };
+      if (query.strict !== false) refuseGaps(page.end);
+      return page;
     });
     for await (const { entries } of pages) yield* entries;
   }
@@ -398,7 +394,7 @@ export class Client {
 
   /** What each source covers and how it has done, the most reliable first. */
   sourceReport(query?: Query<"/v1/source-report">, options?: CallOptions): Promise<Schemas["SourceReport"]> {
-    return sourceReportOf(this.#transport.stream({ ...options, path: "/v1/source-report", ...this.#fresh(query) }));
+    return this.#transport.collect({ ...options, path: "/v1/source-report", ...this.#fresh(query) }, sourceReportOf);
   }
 
   /** What rests on a source, by its name or hash, and which answers would change without it. */

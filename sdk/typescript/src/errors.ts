@@ -77,6 +77,9 @@ export class UnreachableError extends StemeDBError {
   }
 }
 
+/** A streamed answer has stopped before its last line. Another attempt may get all of it. */
+export class BrokenOffError extends StemeDBError {}
+
 /** A batch broke off. `results` covers the claims before that point; the others may not have been stored. */
 export class BatchError extends StemeDBError {
   override name = "BatchError";

@@ -366,3 +366,75 @@ test("rows fail at an expired past", async (t) => {
   const { url } = await scripted(t, events(`${JSON.stringify({ end: { rows: 0, total: 0, expired: true } })}\n`));
   await assert.rejects(new Client(url).rows({ where: ["state=free"] }).next(), { code: "incomplete_table" });
 });
+
+/** Has a row for each letter. */
+const rowLines = (names: string) => [...names].map((subject) => `${JSON.stringify({ row: { subject } })}\n`).join("");
+const page = (names: string, end = {}) => events(rowLines(names), `${JSON.stringify({ end })}\n`);
+
+async function namesOfRows(db: Client): Promise<string> {
+  let names = "";
+  for await (const { subject } of db.rows()) names += subject;
+  return names;
+}
+
+const breaks: Record<string, (start: string) => Reply> = {
+  "is killed": (start) => (response) => response.write(start, () => response.destroy()),
+  stops: (start) => events(start),
+  "stops in a line": (start) => events(start, '{"row":{"sub'),
+};
+
+for (const [how, breakAfter] of Object.entries(breaks)) {
+  test(`each row comes once although a node ${how}`, async (t) => {
+    const cut = (names: string) => breakAfter(rowLines(names));
+    const byName = [cut("a"), page("ab", { next_cursor: "2", next_after: "b" }), cut("cd"), page("cd")];
+    const sorted = [page("ab", { next_cursor: "2" }), cut("abc"), page("abcd")];
+
+    for (const replies of [byName, sorted]) {
+      const { url } = await scripted(t, ...replies);
+      assert.equal(await namesOfRows(new Client(url)), "abcd");
+    }
+  });
+
+  test(`a source report comes from the next node if one ${how}`, async (t) => {
+    const nodes = [await scripted(t, breakAfter("{}\n")), await scripted(t, events('{"report":{"index":7}}\n'))];
+    assert.deepEqual(await new Client(nodes.map(({ url }) => url)).sourceReport(), { index: 7 });
+  });
+}
+
+test("a page that never ends yields no row, and a node's own error is final", async (t) => {
+  for (const [last, requests] of [
+    ["", 3],
+    ['{"error":"a cell does not fit"}\n', 1],
+  ] as const) {
+    const node = await scripted(t, events(rowLines("a"), last));
+    await assert.rejects(new Client(node.url, { attempts: 3 }).rows().next(), { code: "incomplete_table" });
+    assert.equal(node.requests.length, requests);
+  }
+});
+
+test("the deadline spares a page that is arriving, but holds for its retry", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const timeoutMs = 5000;
+
+  /** An answer that takes longer than the timeout from its first read to its end. */
+  function slowly(text: string): Response {
+    const pull = (body: ReadableStreamDefaultController) => {
+      t.mock.timers.tick(2 * timeoutMs);
+      body.enqueue(new TextEncoder().encode(text));
+      body.close();
+    };
+    return new Response(new ReadableStream({ pull }, { highWaterMark: 0 }));
+  }
+
+  const whole = async () => slowly(`${rowLines("ab")}{"end":{}}\n`);
+  assert.equal(await namesOfRows(new Client("http://a.example", { timeoutMs, fetch: whole })), "ab");
+
+  const brokenThenSilent: typeof fetch = async (target, init) => {
+    if (String(target).startsWith("http://a.example")) return slowly(rowLines("a"));
+
+    t.mock.timers.tick(timeoutMs);
+    throw init?.signal?.reason;
+  };
+  const db = new Client(["http://a.example", "http://b.example"], { timeoutMs, fetch: brokenThenSilent });
+  await assert.rejects(namesOfRows(db), { code: "deadline_exceeded" });
+});

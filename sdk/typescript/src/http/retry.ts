@@ -1,5 +1,5 @@
 // Which failures are worth another attempt, and how long to wait before it.
-import { ApiError, UnreachableError } from "../errors.js";
+import { ApiError, BrokenOffError, UnreachableError } from "../errors.js";
 import { tlsRemedy } from "./tls.js";
 
 const FIRST_PAUSE_MS = 25;
@@ -7,7 +7,7 @@ const LONGEST_PAUSE_MS = 2000;
 const LONGEST_RETRY_AFTER_MS = 30_000;
 
 export function isTransient(error: unknown): boolean {
-  if (!(error instanceof ApiError)) return error instanceof UnreachableError;
+  if (!(error instanceof ApiError)) return error instanceof UnreachableError || error instanceof BrokenOffError;
   if (error.retryAfterMs > LONGEST_RETRY_AFTER_MS || error.code === "search_disabled") return false;
   return [502, 503, 504].includes(error.status) || (error.status === 429 && error.retryAfterMs > 0);
 }

@@ -1,4 +1,4 @@
-import { StemeDBError } from "../errors.js";
+import { BrokenOffError, StemeDBError } from "../errors.js";
 import { type ByteSource, linesOf } from "../streams.js";
 import type { Schemas } from "../types.js";
 
@@ -12,5 +12,5 @@ export async function sourceReportOf(body: ByteSource): Promise<Schemas["SourceR
     if (line.error) throw new StemeDBError("incomplete_report", `the report failed: ${line.error}`);
     if (line.report) return line.report;
   }
-  throw new StemeDBError("incomplete_report", "the report broke off; ask again");
+  throw new BrokenOffError("incomplete_report", "the report broke off; ask again");
 }

@@ -1,4 +1,4 @@
-import { StemeDBError } from "../errors.js";
+import { BrokenOffError, StemeDBError } from "../errors.js";
 import { type ByteSource, linesOf } from "../streams.js";
 import type { Schemas } from "../types.js";
 
@@ -13,7 +13,22 @@ export async function* tableLines(body: ByteSource): AsyncGenerator<Schemas["Tab
     if (line.header || line.row || line.end) yield line;
     if (line.end) return;
   }
-  throw new StemeDBError("incomplete_table", "the table is incomplete: the answer broke off before its end; ask again");
+  throw new BrokenOffError(
+    "incomplete_table",
+    "the table is incomplete: the answer broke off before its end; ask again",
+  );
+}
+
+/** Collects the rows of a table, and its end. */
+export async function wholeTable(body: ByteSource) {
+  const entries: Schemas["TableRow"][] = [];
+  let end: Partial<Schemas["TableEnd"]> = {};
+  for await (const line of tableLines(body)) {
+    if (line.row) entries.push(line.row);
+    end = line.end ?? end;
+  }
+
+  return { entries, end };
 }
 
 /** Throws if the marks of a table say that its rows lack values. */

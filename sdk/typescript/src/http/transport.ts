@@ -7,6 +7,7 @@ import { solveWork, type Work } from "../signing/work.js";
 import { sleep } from "../sleep.js";
 import type { Schemas } from "../types.js";
 import { creditPauseMs, RetryCredits, wasServed } from "./credits.js";
+import { Deadline } from "./deadline.js";
 import { Endpoints } from "./endpoints.js";
 import { Exchange } from "./exchange.js";
 import { NODE_HEADER, notUnderstood, oldVersion } from "./old-node.js";
@@ -118,6 +119,16 @@ export class Transport {
     return placeOf(await this.#run(call, headersOnly));
   }
 
+  /**
+   * Reads a stream to its end, and starts again if it breaks off. So `read` must hand nothing on before the end.
+   * As for any stream, the time after it has begun does not count against the deadline.
+   */
+  collect<T>(call: Call, read: (body: AsyncIterable<Uint8Array>) => Promise<T>): Promise<T> {
+    return this.#run(call, (exchange, _, deadline) =>
+      deadline.excluding(() => read(exchange.chunks(LONGEST_SILENCE_MS))),
+    );
+  }
+
   /** Yields an answer as it arrives. Once it has begun, a failure is not retried. */
   async *stream(
     call: Call,
@@ -147,19 +158,19 @@ export class Transport {
     call.signal?.throwIfAborted();
     const timeoutMs = Math.min(call.timeoutMs ?? this.#options.timeoutMs ?? LONGEST_TIMER_MS, LONGEST_TIMER_MS);
     const controller = new AbortController();
-    const progress: Progress = { signal: controller.signal, deadline: performance.now() + timeoutMs };
     const cancel = () => controller.abort(call.signal?.reason);
-    const timer = setTimeout(() => {
+    const deadline = new Deadline(timeoutMs, () => {
       const cause = progress.lastFailure;
       const message = `no answer within ${timeoutMs} ms${cause ? `; last failure: ${messageOf(cause)}` : ""}`;
       controller.abort(new StemeDBError("deadline_exceeded", message, { cause }));
-    }, timeoutMs);
+    });
+    const progress: Progress = { signal: controller.signal, deadline };
     call.signal?.addEventListener("abort", cancel);
     try {
       if (this.#check) await this.#check(progress.signal);
       return await this.#retry(call, progress, read);
     } finally {
-      clearTimeout(timer);
+      deadline.stop();
       call.signal?.removeEventListener("abort", cancel);
     }
   }
@@ -262,7 +273,7 @@ export class Transport {
     const { current } = this.seen;
     try {
       const headers = await exchange.send(this.#fetch, call.path + queryString(call.query), init);
-      const answer = await read(exchange, headers);
+      const answer = await read(exchange, headers, progress.deadline);
       this.seen.note(current, call.method ?? "GET", headers);
       this.endpoints.answered(endpoint);
       return answer;
@@ -309,13 +320,13 @@ export class Transport {
   }
 
   /** A hanging node looks like a slow one, so each attempt only gets its share of the remaining time. */
-  #patienceMs(call: Call, deadline: number): number {
+  #patienceMs(call: Call, deadline: Deadline): number {
     const uploadMs = call.body ? utf8ToBytes(call.body).length / UPLOAD_BYTES_PER_MS : 0;
     const shares = call.once || this.#attempts === 1 ? 1 : this.endpoints.attemptsToHealthy();
     const longest = LONGEST_SILENCE_MS / shares + uploadMs;
     if (shares === 1) return longest;
 
-    const leftMs = deadline - performance.now();
+    const { leftMs } = deadline;
     const forRefusalMs = Math.min(REFUSAL_WAIT_MS, leftMs - RESERVE_FOR_NEXT_NODE_MS);
     return Math.max(Math.min(longest, leftMs / shares), forRefusalMs, SHORTEST_SILENCE_MS);
   }
@@ -345,7 +356,7 @@ export class Transport {
   }
 }
 
-type Reader<T> = (exchange: Exchange, headers: Headers) => Promise<T>;
+type Reader<T> = (exchange: Exchange, headers: Headers, deadline: Deadline) => Promise<T>;
 
 /** Whether the node may go through the whole database without sending a byte. */
 function isSlow({ method = "GET", path, query = {} }: Call): boolean {
@@ -361,8 +372,7 @@ async function headersOnly(exchange: Exchange, headers: Headers): Promise<Header
 /** What the attempts of one call share. */
 interface Progress {
   signal: AbortSignal;
-  /** On the clock of `performance.now()`. */
-  deadline: number;
+  deadline: Deadline;
   work?: Work;
   lastFailure?: unknown;
 }
