@@ -80,15 +80,35 @@ def test_all_connections_are_kept(blocking: bool, monkeypatch: pytest.MonkeyPatc
     assert len(connections) == MAX_REQUESTS
 
 
+def server_context(folder: Path) -> ssl.SSLContext:
+    """Make a certificate for 127.0.0.1, whose CA is in tls/ca.pem."""
+    run(STEMEDB, "certs", "ca", "--out=ca", cwd=folder)
+    names = ("--ca=ca", "--name=n1", "--host=127.0.0.1", "--out=tls")
+    run(STEMEDB, "certs", "node", *names, cwd=folder)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(folder / "tls/n1.pem", folder / "tls/n1-key.pem")
+    return tls
+
+
+@pytest.mark.parametrize("blocking", [True, False])
+def test_http2_is_declined(fake: FakeNodes, tmp_path: Path, blocking: bool) -> None:
+    """In HTTP/2, a connection would stay in use after one of its requests has timed out."""
+    tls = server_context(tmp_path)
+    tls.set_alpn_protocols(["h2", "http/1.1"])  # a client that takes the first gets no answer
+    (url,) = fake.play(OK, tls=tls)
+    ca = tmp_path / "tls/ca.pem"
+
+    if blocking:
+        health = Client(url, ca=ca, attempts=1).health()
+    else:
+        health = asyncio.run(AsyncClient(url, ca=ca, attempts=1).health())
+    assert health["status"] == "ok"
+
+
 def test_a_hung_handshake_holds_up_no_other_thread(
     fake: FakeNodes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    run(STEMEDB, "certs", "ca", "--out=ca", cwd=tmp_path)
-    names = ("--ca=ca", "--name=n1", "--host=127.0.0.1", "--out=tls")
-    run(STEMEDB, "certs", "node", *names, cwd=tmp_path)
-    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    tls.load_cert_chain(tmp_path / "tls/n1.pem", tmp_path / "tls/n1-key.pem")
-    (well,) = fake.play(OK, OK, OK, tls=tls)
+    (well,) = fake.play(OK, OK, OK, tls=server_context(tmp_path))
 
     monkeypatch.setattr(platform, "system", lambda: "Darwin")  # so that httpx uses truststore
     for variable in "SSL_CERT_FILE", "SSL_CERT_DIR", "STEMECTL_CA":
