@@ -81,7 +81,7 @@ func joinRoute() route {
 
 func removeRoute() route {
 	return changeMembers(actionRemove, route{
-		id: "removeMember", summary: "Remove a node for good", description: "Refused where the live voters that are left would be no majority. A removed node serves nothing any more and does not join by itself.",
+		id: "removeMember", summary: "Remove a node for good", description: "Refused where the voters that are left and keep up would be no majority. A removed node serves nothing any more and does not join by itself.",
 	}, `{"node":"n4"}`)
 }
 
@@ -93,7 +93,7 @@ func promoteRoute() route {
 
 func demoteRoute() route {
 	return changeMembers(actionDemote, route{
-		id: "demoteMember", summary: "Make a voter a non-voter", description: "It goes on serving, and stays a non-voter until it is promoted. Refused for the leader, and where the live voters that are left would be no majority.",
+		id: "demoteMember", summary: "Make a voter a non-voter", description: "It goes on serving, and stays a non-voter until it is promoted. Refused for the leader, and where the voters that are left and keep up would be no majority.",
 	}, `{"node":"n4"}`)
 }
 

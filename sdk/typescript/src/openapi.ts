@@ -660,7 +660,7 @@ export interface paths {
         put?: never;
         /**
          * Make a voter a non-voter
-         * @description It goes on serving, and stays a non-voter until it is promoted. Refused for the leader, and where the live voters that are left would be no majority. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
+         * @description It goes on serving, and stays a non-voter until it is promoted. Refused for the leader, and where the voters that are left and keep up would be no majority. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
          */
         post: operations["demoteMember"];
         delete?: never;
@@ -808,7 +808,7 @@ export interface paths {
         put?: never;
         /**
          * Remove a node for good
-         * @description Refused where the live voters that are left would be no majority. A removed node serves nothing any more and does not join by itself. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
+         * @description Refused where the voters that are left and keep up would be no majority. A removed node serves nothing any more and does not join by itself. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
          */
         post: operations["removeMember"];
         delete?: never;
