@@ -10,8 +10,8 @@
 // error says to wait for n3. The removal of n3 is accepted.
 //
 //   - After any change, a majority of the voters must answer the leader's heartbeats (CheckContact).
-//   - If a member that answers gets or loses its vote, a majority must also be able to acknowledge a write now (Check).
-//     A voter that is low on disk space is not, unless the change is about a member that is low too.
+//   - If a member gets a vote, or one that answers loses it, a majority must also be able to acknowledge a write
+//     now (Check). A voter that is low on disk space does not make up for the loss of one that has space.
 //   - A member that does not answer helps no write, and nor does a non-voter. To remove one never makes a majority
 //     harder to reach, so the first condition is enough. A dead member can thus be replaced beside a slow one.
 //   - Force skips these conditions, but the last voter always stays.

@@ -80,15 +80,19 @@ func Check(members []Member, change Change) error {
 	}
 
 	changed := members[at]
-	if !changed.InContact || changed.Voter == change.Voter {
+	dropsSilentVoter := !changed.InContact && !change.Voter
+	if dropsSilentVoter || changed.Voter == change.Voter {
 		return nil
 	}
 
 	voters := votersAfter(members, change)
 
+	// Waiting frees no space, and a node with a larger disk must be able to join voters that are all low.
+	needsSpace := !change.Voter && !changed.DiskLow
+
 	var names, problems []string
 	for _, voter := range voters {
-		if problem := problemOf(voter, changed); problem != "" {
+		if problem := problemOf(voter, needsSpace); problem != "" {
 			names = append(names, voter.Name)
 			problems = append(problems, voter.Name+" "+problem)
 		}
@@ -103,8 +107,8 @@ func Check(members []Member, change Change) error {
 		cluster.ErrQuorumAtRisk, change.What, majorityOf(voters), len(voters), strings.Join(problems, ", and "), strings.Join(names, " or "))
 }
 
-// problemOf says why a voter does not count for the change of another member, or "" if it counts.
-func problemOf(voter, changed Member) string {
+// problemOf says why a voter does not count, or "" if it counts.
+func problemOf(voter Member, needsSpace bool) string {
 	switch {
 	case voter.Leader:
 		return ""
@@ -112,7 +116,7 @@ func problemOf(voter, changed Member) string {
 		return health.Unreachable
 	case voter.Problem != "":
 		return voter.Problem
-	case voter.DiskLow && !changed.DiskLow:
+	case voter.DiskLow && needsSpace:
 		return health.DiskLow
 	default:
 		return ""

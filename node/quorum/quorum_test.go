@@ -66,6 +66,7 @@ func TestWhichChangesAreRefused(t *testing.T) {
 		{"SHH", remove("b"), ""},
 		{"HHSh", promote("d"), ""},
 		{"HHSs", promote("d"), "wait for c or d,"},
+		{"HHSd", promote("d"), "wait for c or d,"},
 		{"Hs", promote("b"), "wait for b,"},
 
 		// A member that helps no write can always go.
@@ -77,6 +78,7 @@ func TestWhichChangesAreRefused(t *testing.T) {
 		{"HHL", remove("b"), "c is low on disk space"},
 		{"HHL", remove("c"), ""},
 		{"HLL", remove("b"), ""},
+		{"LLLh", promote("d"), ""},
 	} {
 		t.Run(tc.change.What+" of "+tc.shape, func(t *testing.T) {
 			before := members(tc.shape)
@@ -142,12 +144,7 @@ func TestAWorkingClusterAcceptsExactlyTheChangesThatKeepItWorking(t *testing.T) 
 		}
 
 		for _, m := range before[1:] {
-			changes := []Change{remove(m.ID)}
-			if m.InContact { // the node refuses to promote any other
-				changes = append(changes, promote(m.ID))
-			}
-
-			for _, change := range changes {
+			for _, change := range []Change{remove(m.ID), promote(m.ID)} {
 				err := Check(before, change)
 				if (err == nil) != commits(change.After(before)) {
 					t.Errorf("%s of %s: %v", change.What, shape, err)
