@@ -11,6 +11,7 @@ import (
 	autopilot "github.com/hashicorp/raft-autopilot"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/load/timing"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/quorum"
 	"github.com/stemedb/stemedb/transport"
@@ -168,7 +169,22 @@ func (r guardedRaft) DemoteVoter(id raft.ServerID, _ uint64, _ time.Duration) ra
 	})
 }
 
-func (r guardedRaft) change(id raft.ServerID, from raft.ServerSuffrage, do func(context.Context, raft.Server, transport.HelloResponse) (uint64, error)) raft.IndexFuture {
+// autopilotChange changes the vote of a member, given what that member says now. It returns the log index.
+type autopilotChange func(context.Context, raft.Server, transport.HelloResponse) (uint64, error)
+
+// change rests after a refusal for the majority's sake, for as long as that took. The autopilot would try again
+// at once, and so keep the members locked against operators and handovers.
+func (r guardedRaft) change(id raft.ServerID, from raft.ServerSuffrage, do autopilotChange) raft.IndexFuture {
+	began := time.Now()
+	outcome := r.changeLocked(id, from, do)
+
+	if errors.Is(outcome.Error(), cluster.ErrQuorumAtRisk) {
+		_ = timing.Sleep(r.members.ctx, time.Since(began)) // the refusal is the outcome either way
+	}
+	return outcome
+}
+
+func (r guardedRaft) changeLocked(id raft.ServerID, from raft.ServerSuffrage, do autopilotChange) raft.IndexFuture {
 	ctx, cancel := context.WithTimeout(r.members.ctx, r.members.cfg.WriteTimeout)
 	defer cancel()
 	unlock, err := r.members.changes.lockMembers(ctx)
