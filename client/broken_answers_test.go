@@ -80,7 +80,7 @@ func TestEachRowComesOnceAlthoughPagesBreakOff(t *testing.T) {
 }
 
 func TestAPageThatNeverEndsYieldsNoRow(t *testing.T) {
-	for answer, wantRequests := range map[string]int32{"…": 4, `{"error":"a cell does not fit"}`: 1} {
+	for answer, wantRequests := range map[string]int32{"…": 4, `{"error":"a cell does not fit"}`: 1, "<html>": 1} {
 		synctest.Test(t, func(t *testing.T) {
 			c, requests := breakingNodes(t, breaks["the node is killed"], rowLines("a")+answer)
 

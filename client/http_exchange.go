@@ -54,6 +54,17 @@ type answerReader func(opened) error
 // errBrokeOff means that a streamed answer has stopped before its last line.
 var errBrokeOff = errors.New("broke off")
 
+// unreadable describes the failure to decode a line of a streamed answer. Only one that is cut off is errBrokeOff,
+// since a malformed one, such as a proxy's page, would be the same again.
+func unreadable(err error) error {
+	_, isMalformed := errors.AsType[*json.SyntaxError](err)
+	_, hasWrongType := errors.AsType[*json.UnmarshalTypeError](err)
+	if isMalformed || hasWrongType {
+		return fmt.Errorf("is not StemeDB's JSON (%w); check the URL and any proxy", err)
+	}
+	return fmt.Errorf("%w (%w); ask again", errBrokeOff, err)
+}
+
 // try sends a request to one node, once, and gives up when no byte of it or of its
 // answer has moved for as long as patience says.
 func (c *Client) try(ctx context.Context, endpoint string, patience time.Duration, k call, out any) error {
@@ -107,7 +118,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		return nil
 	}
 	if read, ok := out.(answerReader); ok && resp.StatusCode/100 == 2 {
-		resp.Body = pulse.leave(resp.Body, patience)
+		resp.Body = pulse.leave(resp.Body, longestSilence)
 		return read.whole(opened{endpoint, resp})
 	}
 	defer resp.Body.Close()

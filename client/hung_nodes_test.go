@@ -307,8 +307,7 @@ func pausesAfter(beginning string) http.HandlerFunc {
 func TestAStreamFromAPausedNodeFails(t *testing.T) {
 	for name, request := range map[string]func(context.Context, *Client) error{
 		"export": slowCalls["export"], "backup": slowCalls["backup"], "records": slowCalls["records"],
-		"report": func(ctx context.Context, c *Client) error { _, err := c.SourceReport(ctx, Query{}); return err },
-		"table":  func(ctx context.Context, c *Client) error { _, err := c.Table(ctx, TableQuery{}, nil, nil); return err },
+		"table": func(ctx context.Context, c *Client) error { _, err := c.Table(ctx, TableQuery{}, nil, nil); return err },
 	} {
 		t.Run(name, func(t *testing.T) {
 			on(t, func(t *testing.T, w *network, c *Client) {

@@ -50,7 +50,7 @@ func readSourceReport(answer opened) (*v1.SourceReport, error) {
 		var line v1.SourceReportLine
 		switch err := lines.Decode(&line); {
 		case err != nil:
-			return nil, fmt.Errorf("the report of %s %w (%w); ask again", answer.endpoint, errBrokeOff, err)
+			return nil, fmt.Errorf("the report of %s %w", answer.endpoint, unreadable(err))
 		case line.Error != "":
 			return nil, fmt.Errorf("the report of %s failed: %s", answer.endpoint, line.Error)
 		case line.Report != nil:

@@ -84,7 +84,7 @@ func readTable(answer opened, header func(*v1.TableHeader) error, row func(*v1.T
 		err := lines.Decode(&line)
 		switch {
 		case err != nil:
-			err = fmt.Errorf("%w: the answer of %s %w (%w); ask again", ErrIncompleteTable, answer.endpoint, errBrokeOff, err)
+			err = fmt.Errorf("%w: the answer of %s %w", ErrIncompleteTable, answer.endpoint, unreadable(err))
 		case line.Error != "":
 			err = fmt.Errorf("%w: %s", ErrIncompleteTable, line.Error)
 		case line.Header != nil:
