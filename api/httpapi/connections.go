@@ -5,14 +5,24 @@ import (
 	"crypto/tls"
 	"net"
 	"net/http"
+	"runtime"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/stemedb/stemedb/guard/overload"
 )
 
 // evictionAge is how long a connection may wait for a request and still count as in use.
 const evictionAge = 500 * time.Millisecond
+
+// shortestPatience is how long a client must have waited for its closing to mean that it has left.
+const shortestPatience = 500 * time.Millisecond
+
+// acceptsInARow is how many new connections may come before the work that is ready. Otherwise a flood of them would
+// stand in Go's scheduler, and every step of a request would wait behind it until its client has left.
+const acceptsInARow = 16
 
 // connections bounds the HTTP connections that are open at once. At the limit, a new connection evicts the one
 // that has waited longest for a request. The new one is closed only if every connection has a request under way.
@@ -39,18 +49,31 @@ type waitingConn struct {
 type limitedListener struct {
 	net.Listener
 	*connections
+	accepted int
 }
 
 // Limit bounds the connections of a listener for a server of HTTPServer by
 // Config.MaxConnections.
-func (s *Server) Limit(l net.Listener) net.Listener { return limitedListener{l, s.connections} }
+func (s *Server) Limit(l net.Listener) net.Listener {
+	return &limitedListener{Listener: l, connections: s.connections}
+}
 
-// Accept implements net.Listener.
-func (l limitedListener) Accept() (net.Conn, error) {
+// Accept implements net.Listener. It passes over connections whose clients have left: after a flood, serving those
+// would take long enough for the next clients to leave too.
+func (l *limitedListener) Accept() (net.Conn, error) {
+	l.accepted++
+	if l.accepted%acceptsInARow == 0 {
+		runtime.Gosched()
+	}
+
 	for {
 		conn, err := l.Listener.Accept()
 		if err != nil {
 			return nil, err
+		}
+		if wasGivenUp(conn, shortestPatience) {
+			_ = conn.Close()
+			continue
 		}
 
 		l.awaitRoom()
@@ -139,6 +162,14 @@ func (c *connections) areNearlyAllBusy() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.open)-c.waiting.Len() > c.most-c.most/8
+}
+
+// describe calls connections scarce while more than three quarters of the allowed ones have a request under way.
+// The heaviest senders are refused from there on, which leaves an eighth to the others.
+func (c *connections) describe() overload.Connections {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return overload.Connections{Open: len(c.open), Scarce: len(c.open)-c.waiting.Len() > c.most-c.most/4}
 }
 
 // count is the number of open connections.

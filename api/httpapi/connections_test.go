@@ -33,7 +33,7 @@ func TestANewConnectionWaitsBeforeItEvictsOneInUse(t *testing.T) {
 		"its client keeps using it":     {meanwhile: []http.ConnState{http.StateActive, http.StateIdle}, wait: evictionAge, evicted: true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			l := limitedListener{dialler{}, newConnections(1)}
+			l := limitedListener{Listener: dialler{}, connections: newConnections(1)}
 			first, err := l.Accept()
 			if err != nil {
 				t.Fatal(err)

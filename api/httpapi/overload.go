@@ -12,6 +12,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/overload"
 	"github.com/stemedb/stemedb/internal/fault"
 )
@@ -24,6 +25,7 @@ type Line interface {
 	Pass() bool
 	Wait(context.Context, overload.Request) error
 	Refuse(overload.Sender) error
+	TurnAway(overload.Request, overload.Connections) error
 }
 
 // waitsInLine reports whether the requests of a route take turns. All do but those with which an operator
@@ -37,18 +39,46 @@ func (r *route) waitsInLine() bool {
 // whether the others wait for a turn, a leader, a body or an event.
 func (s *Server) isAtReserve() bool { return s.config.Line != nil && s.connections.areNearlyAllBusy() }
 
-// refuseOnArrival refuses a request that would hold a reserved connection. Its sender counts by address, because
+// checkOnArrival refuses a request for which the node has no room, before it has cost anything.
+func (c *call) checkOnArrival() error {
+	s := c.server
+	if s.config.Line == nil {
+		return nil
+	}
+
+	// The secret is not checked yet. A wrong one can only get itself refused.
+	request := c.lineRequest()
+	if secret := presentedSecret(c.Request()); secret != "" && s.config.Auth.Enabled {
+		request.Sender = overload.Sender{APIKey: auth.IDOf(secret)}
+	}
+
+	if err := s.config.Line.TurnAway(request, s.connections.describe()); err != nil {
+		c.limitWaitForBody()
+		return err
+	}
+	if s.isAtReserve() {
+		return c.refuseAtReserve()
+	}
+	return nil
+}
+
+// refuseAtReserve refuses a request that would hold a reserved connection. Its sender counts by address, because
 // the check of an API key may wait for a leader too.
-func (c *call) refuseOnArrival() error {
-	if c.Request().ContentLength != 0 { // net/http reads the body before it answers
+func (c *call) refuseAtReserve() error {
+	c.limitWaitForBody()
+	return c.server.config.Line.Refuse(c.lineRequest().Sender)
+}
+
+// limitWaitForBody is for a request that is refused unread. net/http reads the body before it answers.
+func (c *call) limitWaitForBody() {
+	if c.Request().ContentLength != 0 {
 		_ = http.NewResponseController(c.Response().Writer).SetReadDeadline(time.Now().Add(lingerPause)) // a call in process has no connection
 	}
-	return c.server.config.Line.Refuse(c.lineRequest().Sender)
 }
 
 // KeepReserve makes a front end that shares the server's connections leave the last ones to probes and operators.
 func (s *Server) KeepReserve(frontEnd http.Handler) http.Handler {
-	refuse := s.observe(func(ctx echo.Context) error { return ctx.(*call).refuseOnArrival() })
+	refuse := s.observe(func(ctx echo.Context) error { return ctx.(*call).refuseAtReserve() })
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if s.isAtReserve() {
 			_ = refuse(s.echo.NewContext(r, w)) // observe has answered the error

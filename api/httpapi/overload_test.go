@@ -25,11 +25,20 @@ import (
 type busyLine struct {
 	wait     func(context.Context) error
 	requests []overload.Request
+	// flooding is the sender that is turned away on arrival.
+	flooding overload.Sender
 }
 
 func (l *busyLine) Pass() bool { return false }
 
 func (l *busyLine) Refuse(overload.Sender) error { return overload.ErrNoConnection }
+
+func (l *busyLine) TurnAway(request overload.Request, _ overload.Connections) error {
+	if request.Sender == l.flooding {
+		return overload.ErrRefused
+	}
+	return nil
+}
 
 func (l *busyLine) Wait(ctx context.Context, request overload.Request) error {
 	l.requests = append(l.requests, request)
@@ -128,6 +137,29 @@ func TestARefusalIsCountedButCostsNothing(t *testing.T) {
 
 	line.wait = nil
 	read[v1.AssertResponse](t, write(), http.StatusCreated) // so the refused one had stored nothing
+}
+
+func TestAFloodIsTurnedAwayByItsKeyBeforeItCostsAnything(t *testing.T) {
+	line := new(busyLine)
+	f := guarded(t, line.install, func(c *httpapi.Config) { c.Auth.OpenMetrics = true })
+	flood, quiet := f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin}), f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly})
+	line.flooding = overload.Sender{APIKey: flood.ID}
+
+	// The requests share an address, as they do behind a load balancer.
+	for _, header := range []string{"X-API-Key: " + flood.Secret, "Authorization: Bearer " + flood.Secret} {
+		w := f.do(http.MethodPost, "/v1/assert", text(t, numbered(0, "alice")), jsonType, header)
+		if problem := refused(t, w, http.StatusServiceUnavailable, v1.CodeOverloaded); problem.RequestID == "" || w.Header().Get("Retry-After") != "1" {
+			t.Errorf("%+v, %v", problem, w.Header())
+		}
+	}
+	if len(line.requests) > 0 || f.metric(`stemedb_http_requests_total{code="503",route="/v1/assert"}`) != 2 {
+		t.Errorf("the refusals were not counted, or have waited: %v", line.requests)
+	}
+
+	read[v1.AnswerResponse](t, f.do(http.MethodGet, "/v1/answer?"+question, "", "X-API-Key: "+quiet.Secret), http.StatusOK)
+	if w := f.do(http.MethodGet, "/v1/keys", "", "X-API-Key: "+flood.Secret); w.Code != http.StatusOK {
+		t.Errorf("the key cannot manage keys: %s", w.Body)
+	}
 }
 
 func TestAKeysRateIsCheckedBeforeTheLine(t *testing.T) {

@@ -33,7 +33,7 @@ func encodeAnyAnswer(buffer *bytes.Buffer, body any) error {
 // receipts and some other answers use, so a test compares the two on each type that is listed here.
 func isFrequent(body any) bool {
 	switch answer := body.(type) {
-	case *v1.AssertResponse, *v1.BatchResponse, *v1.AssertionDetail:
+	case *v1.AssertResponse, *v1.BatchResponse, *v1.AssertionDetail, *v1.Problem:
 		return true
 	case *v1.AnswerResponse:
 		return answer != nil && answer.Receipt == nil

@@ -16,7 +16,7 @@ import (
 )
 
 var frequentAnswers = []any{
-	&v1.AssertResponse{}, &v1.BatchResponse{}, &v1.AssertionDetail{}, &v1.AnswerResponse{}, &v1.SkepticResponse{}, &v1.QueryResponse{},
+	&v1.AssertResponse{}, &v1.BatchResponse{}, &v1.AssertionDetail{}, &v1.AnswerResponse{}, &v1.SkepticResponse{}, &v1.QueryResponse{}, &v1.Problem{},
 }
 
 // drawInto gives random values to all fields but receipts, and leaves some at zero.

@@ -86,6 +86,12 @@ func routes() []route {
 func (s *Server) serve(r route) echo.HandlerFunc {
 	return func(ctx echo.Context) error {
 		c := ctx.(*call) // as observe has made it
+		if r.waitsInLine() {
+			if err := c.checkOnArrival(); err != nil {
+				return err
+			}
+		}
+
 		c.store, c.timeout, c.query = s.attached.Load().store, s.config.RequestTimeout, readQuery(c.Request().URL.RawQuery, s.config.Now())
 		defer c.finish()
 		if err := s.preferFixedPath(c, &r); err != nil {
@@ -94,9 +100,6 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		c.decodePath()
 		c.prepaid = prepaid(c.Request())
 		c.probe = r.access == auth.Probe
-		if r.waitsInLine() && s.isAtReserve() {
-			return c.refuseOnArrival()
-		}
 		if err := s.authorize(c, &r); err != nil {
 			return err
 		}

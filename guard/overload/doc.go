@@ -22,16 +22,26 @@
 //     newest once they have waited for 200 ms, because its client is the most likely to be still there.
 //     TLS handshakes count as one sender, which gets at least every ninth turn, because probes are among them.
 //   - Whether the node is overloaded, or is only working off a backlog (trend.go).
+//   - Whether the clients go on sending while their requests wait (openloop.go). Their surplus is then refused on
+//     arrival, which costs least and gives them their connections back.
 //   - The log's summary of the refusals, by sender (summary.go).
 //
 // # Invariants
 //
-//   - An overloaded node refuses the requests that have waited for a second.
+//   - An overloaded node refuses the requests that have waited for a second. It refuses on arrival only a sender that
+//     has enough waiting to use all its turns, and then never the first request on a route.
 //   - A node that gets half of what it can serve refuses nothing, whatever backlog an election, a snapshot or a
-//     pause of the process has left. The one exception is a backlog that would take up the HTTP connections which
-//     are kept for probes and operators. Package httpapi counts those, and calls Refuse.
+//     pause of the process has left. The one exception is a backlog that takes up most HTTP connections.
+//     Package httpapi counts those. It tells TurnAway when they are scarce, and calls Refuse to keep the last ones
+//     for probes and operators.
 //   - A request whose client has left gets no turn.
 //   - A request that finds no line allocates nothing.
+//
+// # What it cannot do
+//
+// Reading and refusing a request costs over a third as much as a cached answer, and a new connection as much again.
+// So refusals alone take all CPU time once clients offer about three times as many such answers as the node can give.
+// Only the kernel could drop requests for less, and it would drop the probes with them.
 //
 // # What it must never do
 //

@@ -59,7 +59,10 @@ type Line struct {
 	bypassUntil time.Time
 	queue       queue
 	trend       trend
+	openLoop    openLoop
 	summary     summary
+	// turnsNow counts the turns since the last check, and turnsBefore those between the last two.
+	turnsNow, turnsBefore int
 
 	// timer calls check. It is nil until the first request.
 	timer *time.Timer
@@ -138,6 +141,27 @@ func (l *Line) Refuse(sender Sender) error {
 	return ErrNoConnection
 }
 
+// TurnAway is asked as soon as a request has arrived. It returns ErrRefused if a wait would only cost the node
+// another connection, and the sender has enough requests waiting to use all its turns.
+func (l *Line) TurnAway(request Request, connections Connections) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	now := time.Now()
+	l.keepChecking(now)
+
+	waitingHurts := l.openLoop.isSeen(connections, l.trend.overloaded, now) || connections.Scarce
+	enough := max(2*shortLine, l.turnsBefore) // to last until the next check
+	if !waitingHurts || !l.queue.hasItsShare(request, enough) {
+		return nil
+	}
+
+	l.openLoop.noteTurnedAway(now)
+	l.refusals.Inc()
+	l.summary.add(request.Sender, now)
+	return ErrRefused
+}
+
 // keepChecking sees to it that check runs, now that a request has come. The caller holds mu.
 func (l *Line) keepChecking(now time.Time) {
 	switch {
@@ -213,6 +237,8 @@ func (l *Line) passTurnOn() {
 	next := l.queue.next(time.Now())
 	l.queue.remove(next)
 	l.trend.noteTurn()
+	l.openLoop.noteTurn()
+	l.turnsNow++
 	next.outcome <- true
 }
 
@@ -263,6 +289,7 @@ func (l *Line) check() {
 func (l *Line) refuseIfOverloaded(now time.Time) {
 	l.trend.noteGap(now.Sub(l.lastCheck), now)
 	l.lastCheck = now
+	l.turnsBefore, l.turnsNow = l.turnsNow, 0
 
 	if l.queue.length() == 0 || !l.trend.isOverloaded(l.queue.length(), l.queue.oldest().since, now) {
 		return

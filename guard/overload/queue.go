@@ -80,6 +80,22 @@ type queue struct {
 
 func (q *queue) length() int { return q.all.Len() }
 
+// hasItsShare reports whether the sender of a request fills its share of a line of some length. That is never so
+// for a kind of which it has nothing waiting.
+func (q *queue) hasItsShare(request Request, length int) bool {
+	sender := q.senders[request.Sender]
+	if sender == nil {
+		return false
+	}
+
+	waiting, ofKind := 0, false
+	for _, l := range sender.lanes {
+		waiting += l.waiters.Len()
+		ofKind = ofKind || l.kind == request.Kind
+	}
+	return ofKind && waiting > max(length/len(q.senders), 1)
+}
+
 // oldest returns nil if no request is waiting.
 func (q *queue) oldest() *waiter { return waiterAt(q.all.Front()) }
 
