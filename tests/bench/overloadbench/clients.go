@@ -2,8 +2,6 @@ package overloadbench
 
 import (
 	"context"
-	"crypto/tls"
-	"net/http"
 	"slices"
 	"time"
 
@@ -48,8 +46,7 @@ func (s clientSetup) endpoints(urls []string) [][]string {
 
 func (s clientSetup) start(ctx context.Context, c *cluster, urls []string) (clients, error) {
 	if s.sdk == noSDK {
-		transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: c.roots}, MaxIdleConnsPerHost: 512}
-		return &plainClients{setup: s, cluster: c, urls: urls, http: &http.Client{Transport: transport}}, nil
+		return newPlainClients(c, urls, c.key, s.patience)
 	}
 	if s.sdk != goSDK {
 		return startDriver(ctx, s, c, urls)
@@ -101,28 +98,5 @@ func (g *goClients) close() error {
 	for _, db := range g.all {
 		db.Close()
 	}
-	return nil
-}
-
-// plainClients share only their connections. Each request gets a client of its own, whose window holds nothing back.
-type plainClients struct {
-	setup   clientSetup
-	cluster *cluster
-	urls    []string
-	http    *http.Client
-}
-
-func (p *plainClients) send(ctx context.Context, r request) error {
-	db, err := p.cluster.client([]string{p.urls[r.Client]}, client.WithAttempts(1), client.WithHTTPClient(p.http))
-	if err != nil {
-		return err
-	}
-
-	r.Client = 0
-	return (&goClients{setup: p.setup, all: []*client.Client{db}}).send(ctx, r)
-}
-
-func (p *plainClients) close() error {
-	p.http.CloseIdleConnections()
 	return nil
 }

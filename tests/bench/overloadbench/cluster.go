@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"os"
 	"os/exec"
@@ -35,6 +36,8 @@ type cluster struct {
 	size      int
 	tls       bool
 	inCgroups bool
+	// settings are added to those that the benchmark needs.
+	settings map[string]string
 
 	dir    string
 	blocks []*localcluster.Block // those of the nodes, and then HAProxy's
@@ -67,6 +70,7 @@ func (c *cluster) start(ctx context.Context, setup harness.Setup) error {
 		// Quotas would refuse requests for another reason than overload.
 		Settings: map[string]string{"auth-enabled": "true", "root-api-key": c.key, "meter-enabled": "false"},
 	}
+	maps.Copy(options.Settings, c.settings)
 	for _, block := range c.blocks[:c.size] {
 		options.Ports = append(options.Ports, block.Port)
 	}

@@ -33,7 +33,8 @@ const (
 type bench struct {
 	harness.Setup
 	nodes, maxconn        int
-	processors            float64
+	processors, writes    float64
+	settings              map[string]string
 	multiples             string
 	duration, pause       time.Duration
 	tls, haproxy, retries bool
@@ -45,18 +46,20 @@ type bench struct {
 
 // Command declares the flags of `bench overload`.
 func Command(flags *flag.FlagSet) harness.Run {
-	var b bench
+	b := bench{settings: map[string]string{}}
 	b.AddFlags(flags)
+	harness.AddSettingsFlag(flags, b.settings)
 	flags.IntVar(&b.nodes, "nodes", 3, "number of nodes")
 	flags.Float64Var(&b.processors, "cpus", 0.2, "CPU limit of each node; 0 sets GOMAXPROCS=1 instead, which needs no root")
 	flags.StringVar(&b.multiples, "times", "2,3,5", "the multiples of the capacity to offer, in turn")
+	flags.Float64Var(&b.writes, "writes", 0.2, "the share of the requests that write; with 0, every answer is cached")
 	flags.DurationVar(&b.duration, "duration", 20*time.Second, "length of each step")
 	flags.DurationVar(&b.pause, "pause", 0, "stop the nodes for so long in the second quarter of each step; clients then wait longer")
 	flags.BoolVar(&b.tls, "tls", false, "connect with TLS")
 	flags.BoolVar(&b.haproxy, "haproxy", false, "connect through HAProxy, with TLS on both of its sides")
 	flags.IntVar(&b.maxconn, "maxconn", shippedMaxconn, "with -haproxy, how many requests each backend gives a node at once")
 	flags.BoolVar(&b.retries, "retries", false, "offer each multiple without and then with the SDK's retries, and compare the two")
-	flags.StringVar(&b.sdk, "sdk", goSDK, "the SDK: go, none for plain HTTP, or with -retries python or typescript")
+	flags.StringVar(&b.sdk, "sdk", goSDK, "the SDK: go, none for plain HTTP, go,none for both in turn, or with -retries python or typescript")
 	flags.IntVar(&b.clients, "clients", 12, "with -retries, the number of clients that share the load")
 	flags.DurationVar(&b.patience, "patience", 2*time.Second, "time after which a client gives up on a request")
 	flags.StringVar(&b.results, "results", "", "folder for a report in the JSON of load-test")
@@ -71,15 +74,15 @@ func (b *bench) run(ctx context.Context) (err error) {
 	if b.nodes < 1 || b.duration < time.Second || b.processors != 0 && b.processors < 0.01 {
 		return cli.UsageError("-nodes must be at least 1, -duration at least 1s, and -cpus 0 or at least 0.01")
 	}
-	suitsRetries := b.retries && driverCommands[b.sdk] != nil || !b.retries && b.sdk == noSDK
+	suitsRetries := b.retries && driverCommands[b.sdk] != nil || !b.retries && (b.sdk == noSDK || b.sdk == goSDK+","+noSDK)
 	if b.sdk != goSDK && !suitsRetries {
-		return cli.UsageError("-sdk must be go, without -retries none, or with -retries python or typescript")
+		return cli.UsageError("-sdk must be go, without -retries none or go,none, or with -retries python or typescript")
 	}
-	if b.clients < 1 || b.patience <= 0 {
-		return cli.UsageError("-clients and -patience must be positive")
+	if b.clients < 1 || b.patience <= 0 || b.writes < 0 || b.writes >= 1 {
+		return cli.UsageError("-clients and -patience must be positive, and -writes at least 0 and below 1")
 	}
 
-	c := &cluster{size: b.nodes, tls: b.tls || b.haproxy, inCgroups: b.processors > 0}
+	c := &cluster{size: b.nodes, tls: b.tls || b.haproxy, inCgroups: b.processors > 0, settings: b.settings}
 	defer func() { err = errors.Join(err, c.close()) }()
 	if err := c.start(ctx, b.Setup); err != nil {
 		return err
@@ -95,7 +98,7 @@ func (b *bench) run(ctx context.Context) (err error) {
 		urls = []string{proxy.url}
 	}
 
-	app, err := newApplication(ctx, c, urls, b.patience+3*b.pause)
+	app, err := newApplication(ctx, c, urls, b.writes, b.patience+3*b.pause)
 	if err != nil {
 		return err
 	}
@@ -127,7 +130,7 @@ func parseMultiples(list string) (multiples []float64, err error) {
 }
 
 func (b *bench) measure(ctx context.Context, c *cluster, app *application, multiples []float64) (*measurement, error) {
-	m := &measurement{started: time.Now(), nodes: b.nodes, processors: b.processors}
+	m := &measurement{started: time.Now(), nodes: b.nodes, processors: b.processors, writeShare: b.writes}
 	if err := app.storeHistories(ctx); err != nil {
 		return nil, err
 	}
@@ -138,9 +141,9 @@ func (b *bench) measure(ctx context.Context, c *cluster, app *application, multi
 		return nil, err
 	}
 
-	m.capacity = app.capacity(ctx, b.duration/2)
-	if m.capacity == 0 {
-		return nil, errors.Join(ctx.Err(), errors.New("the nodes answered nothing: raise -cpus"))
+	var err error
+	if m.capacity, err = app.capacity(ctx, b.duration/2); err != nil {
+		return nil, err
 	}
 
 	offer := b.offerMultiples
@@ -155,33 +158,34 @@ func (b *bench) measure(ctx context.Context, c *cluster, app *application, multi
 		return nil, err
 	}
 
-	var err error
 	m.writes, err = app.verify(ctx)
 	return m, err
 }
 
-// offerMultiples runs a step for each multiple of the capacity, and a light load before and after them.
-func (b *bench) offerMultiples(ctx context.Context, c *cluster, app *application, m *measurement, multiples []float64) error {
-	if b.sdk == noSDK {
-		if err := app.connect(ctx, clientSetup{sdk: noSDK, count: len(app.urls), patience: app.setup.patience}); err != nil {
-			return err
-		}
-	}
-	if err := c.limitWhenIdle(ctx, b.processors); err != nil {
+// offerMultiples runs a step for each SDK and each multiple of the capacity, and a light load before and after them.
+func (b *bench) offerMultiples(ctx context.Context, c *cluster, app *application, m *measurement, multiples []float64) (err error) {
+	neighbour, err := app.quietNeighbour(ctx)
+	if err != nil {
 		return err
 	}
-	m.before = app.offer(ctx, lightLoad*m.capacity, lightDuration)
+	defer func() { err = errors.Join(err, neighbour.close()) }()
 
-	for _, multiple := range multiples {
-		if err := timing.Sleep(ctx, stepPause); err != nil {
+	for sdk := range strings.SplitSeq(b.sdk, ",") {
+		if err := app.connect(ctx, clientSetup{sdk: sdk, count: len(app.urls), patience: app.setup.patience}); err != nil {
 			return err
 		}
-
-		s, err := b.runStep(ctx, c, app, multiple, m.capacity)
-		if err != nil {
+		if err := c.limitWhenIdle(ctx, b.processors); err != nil {
 			return err
 		}
-		m.steps = append(m.steps, s)
+		m.before = app.offer(ctx, lightLoad*m.capacity, lightDuration)
+
+		for _, multiple := range multiples {
+			s, err := b.runStepBeside(ctx, c, app, neighbour, multiple, m.capacity)
+			if err != nil {
+				return err
+			}
+			m.steps = append(m.steps, s)
+		}
 	}
 
 	// The light load goes on meanwhile, as an application's would.
@@ -190,8 +194,20 @@ func (b *bench) offerMultiples(ctx context.Context, c *cluster, app *application
 	return nil
 }
 
+// runStepBeside runs a step beside a quiet application, which has begun during the pause before it.
+func (b *bench) runStepBeside(ctx context.Context, c *cluster, app, neighbour *application, multiple, capacity float64) (step, error) {
+	neighbour.offer(ctx, quietLoad*capacity, stepPause)
+
+	quiet := make(chan *tally)
+	go func() { quiet <- neighbour.offer(ctx, quietLoad*capacity, b.duration) }()
+
+	s, err := b.runStep(ctx, c, app, multiple, capacity)
+	s.quiet = <-quiet
+	return s, err
+}
+
 func (b *bench) runStep(ctx context.Context, c *cluster, app *application, multiple, capacity float64) (step, error) {
-	s := step{multiple: multiple}
+	s := step{sdk: app.setup.sdk, multiple: multiple}
 	term, err := c.term(ctx)
 	if err != nil {
 		return s, err

@@ -5,11 +5,13 @@
 // wait for their answers. It then offers multiples of that in an open loop, from clients that give up after two
 // seconds. The first quarter of each step is not counted. Meanwhile it probes each node over new connections.
 // The clients are those of the Go SDK, one for each address, whose windows hold back what a node cannot take. Such a request
-// counts as refused. With -sdk none, every request is sent, as by plain HTTP clients.
+// counts as refused. With -sdk none, every request is sent, as by plain HTTP clients (plain.go). With -writes 0, all answers
+// are cached. Throughout, a quiet API key reads at a twentieth of the capacity.
 //
 // It fails if any acknowledged write is lost, any refused one is stored, or latency is not back to normal ten seconds
-// after the last step. Up to twice the capacity, it also fails if less than 65 % of the capacity succeeds for reads or
-// for writes, a probe takes a second, or there is an election. Up to half of the capacity, it fails if anything is refused.
+// after the last step. Up to three times the capacity, it also fails if less than 45 % of the capacity succeeds for reads or
+// for writes, or less than 65 % up to twice the capacity; if the quiet key gets less than 90 % of its answers, a probe takes a
+// second, or there is an election. Up to half of the capacity, it fails if anything is refused.
 //
 // With -retries it judges an SDK instead. New clients offer each multiple twice at the same rate, first without retries and
 // then with them. Up to three times the capacity, it fails if the retries cause an election, or leave less than 65 % of the

@@ -8,7 +8,9 @@ import (
 
 func TestWhatFailsARun(t *testing.T) {
 	for want, change := range map[string]func(*measurement){
-		"":                         func(m *measurement) { m.nodes, m.steps[2].writes, m.steps[2].elections = 1, 0, 1 }, // only reported
+		"":                         func(m *measurement) { m.nodes, m.steps[3].writes, m.steps[3].elections = 1, 0, 1 }, // only reported
+		"for reads served at 3":    func(m *measurement) { m.steps[2].reads = 359 },
+		"quiet key served at 3":    func(m *measurement) { m.steps[2].quiet.refused++ },
 		"for reads served at 2":    func(m *measurement) { m.steps[1].reads-- },
 		"for writes served at 2":   func(m *measurement) { m.steps[1].writes-- },
 		"slowest probe at 2":       func(m *measurement) { m.steps[1].slowestProbe = time.Second },
@@ -20,9 +22,9 @@ func TestWhatFailsARun(t *testing.T) {
 		"median latency after":     func(m *measurement) { m.after.latenciesMS[0] = 10 },
 		"did not succeed after":    func(m *measurement) { m.after.abandoned = 1 },
 	} {
-		m := &measurement{nodes: 3, capacity: 100, before: &tally{latenciesMS: []float64{5}}, after: &tally{latenciesMS: []float64{9}}}
-		for _, multiple := range []float64{0.5, 2, 3} {
-			m.steps = append(m.steps, step{multiple: multiple, tally: &tally{duration: 10 * time.Second, reads: 520, writes: 130}})
+		m := &measurement{nodes: 3, capacity: 100, writeShare: 0.2, before: &tally{latenciesMS: []float64{5}}, after: &tally{latenciesMS: []float64{9}}}
+		for _, multiple := range []float64{0.5, 2, 3, 5} {
+			m.steps = append(m.steps, step{multiple: multiple, quiet: &tally{reads: 90, failed: 10}, tally: &tally{duration: 10 * time.Second, reads: 520, writes: 130}})
 		}
 		change(m)
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -23,32 +24,48 @@ const (
 	questions     = 100
 	earlierValues = 40
 	valueBytes    = 256
-	writeShare    = 0.2
 	// clientsPerNode wait for their answers while the capacity is measured. They must be enough to keep a node
 	// busy that runs only once in each period of its CPU limit.
 	clientsPerNode = 48
+	// quietLoad is the share of the capacity that the quiet API key asks for.
+	quietLoad = 0.05
 )
 
 // application sends the load, and remembers what became of its writes.
 type application struct {
-	cluster  *cluster
-	urls     []string
-	setup    clientSetup
-	clients  clients
-	firstDay uint64
-	updates  atomic.Uint64
+	cluster    *cluster
+	urls       []string
+	writeShare float64
+	setup      clientSetup
+	clients    clients
+	firstDay   uint64
+	updates    atomic.Uint64
 
 	mu                    sync.Mutex
 	acknowledged, refused []assertion.Hash
 }
 
-// newApplication returns one with a Go client for each URL, which does not retry. The caller closes it.
-func newApplication(ctx context.Context, c *cluster, urls []string, patience time.Duration) (*application, error) {
-	a := &application{cluster: c, urls: urls, firstDay: uint64(time.Now().Add(-24 * time.Hour).Unix())}
-	if err := a.connect(ctx, clientSetup{sdk: goSDK, count: len(urls), patience: patience}); err != nil {
+// newApplication returns one with plain clients. The caller closes it.
+func newApplication(ctx context.Context, c *cluster, urls []string, writeShare float64, patience time.Duration) (*application, error) {
+	a := &application{cluster: c, urls: urls, writeShare: writeShare, firstDay: uint64(time.Now().Add(-24 * time.Hour).Unix())}
+	if err := a.connect(ctx, clientSetup{sdk: noSDK, count: len(urls), patience: patience}); err != nil {
 		return nil, err
 	}
 	return a, nil
+}
+
+// quietNeighbour returns an application that only reads, with plain clients and an API key of its own. The caller closes it.
+func (a *application) quietNeighbour(ctx context.Context) (*application, error) {
+	key, err := a.cluster.admin.CreateAPIKey(ctx, v1.KeyRequest{Name: "quiet", Role: assertion.RoleReadOnly})
+	if err != nil {
+		return nil, fmt.Errorf("create the quiet API key: %w", err)
+	}
+
+	plain, err := newPlainClients(a.cluster, a.urls, key.Secret, a.setup.patience)
+	if err != nil {
+		return nil, err
+	}
+	return &application{setup: a.setup, clients: plain}, nil
 }
 
 // connect replaces the clients.
@@ -125,18 +142,21 @@ func (a *application) request(ctx context.Context, n uint64, write bool) error {
 func isRefusal(err error) bool { return errors.Is(err, client.Code(v1.CodeOverloaded)) }
 
 // capacity returns the requests a second that succeed if every client waits for its answers.
-func (a *application) capacity(ctx context.Context, duration time.Duration) float64 {
+func (a *application) capacity(ctx context.Context, duration time.Duration) (float64, error) {
 	countFrom := time.Now().Add(duration / 4)
 	end := countFrom.Add(duration)
 
 	var served atomic.Int64
+	var failure atomic.Pointer[error]
 	var clients sync.WaitGroup
 	for i := range clientsPerNode * a.cluster.size {
 		clients.Go(func() {
 			random := rand.New(rand.NewPCG(1, uint64(i)))
 			for ctx.Err() == nil && time.Now().Before(end) {
-				err := a.request(ctx, random.Uint64(), random.Float64() < writeShare)
-				if now := time.Now(); err == nil && now.After(countFrom) && now.Before(end) {
+				err := a.request(ctx, random.Uint64(), random.Float64() < a.writeShare)
+				if err != nil {
+					failure.Store(&err)
+				} else if now := time.Now(); now.After(countFrom) && now.Before(end) {
 					served.Add(1)
 				}
 			}
@@ -144,7 +164,10 @@ func (a *application) capacity(ctx context.Context, duration time.Duration) floa
 	}
 	clients.Wait()
 
-	return float64(served.Load()) / duration.Seconds()
+	if last := failure.Load(); served.Load() == 0 && last != nil {
+		return 0, fmt.Errorf("the nodes answered nothing, so raise -cpus if they are too slow: %w", *last)
+	}
+	return float64(served.Load()) / duration.Seconds(), ctx.Err()
 }
 
 // offer sends requests at random times, whether or not the earlier ones were answered.
@@ -160,7 +183,7 @@ func (a *application) offer(ctx context.Context, rate float64, duration time.Dur
 			break
 		}
 
-		n, write, counts := random.Uint64(), random.Float64() < writeShare, offset >= duration/4
+		n, write, counts := random.Uint64(), random.Float64() < a.writeShare, offset >= duration/4
 		clients.Go(func() {
 			err := a.request(ctx, n, write)
 			if counts {
@@ -229,7 +252,7 @@ func (t *tally) add(write bool, took time.Duration, err error) {
 	switch {
 	case isRefusal(err):
 		t.refused++
-	case errors.Is(err, context.Canceled):
+	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):
 		t.abandoned++
 	case err != nil:
 		t.failed++
@@ -245,6 +268,12 @@ func (t *tally) add(write bool, took time.Duration, err error) {
 	if err == nil {
 		t.latenciesMS = append(t.latenciesMS, took.Seconds()*1000)
 	}
+}
+
+// percentSucceeded is the share of the requests that got their answer.
+func (t *tally) percentSucceeded() float64 {
+	succeeded := t.reads + t.writes
+	return 100 * float64(succeeded) / float64(max(succeeded+t.refused+t.abandoned+t.failed, 1))
 }
 
 func (t *tally) servedPerSecond() float64 {

@@ -20,9 +20,11 @@ import (
 const (
 	// Refusals cost capacity. If one costs a fifth of a request, a node can serve 75 % at twice its capacity, and
 	// 50 % at three times. So higher multiples are only reported.
-	leastPercentServed = 65
-	mostJudged         = 2
-	probeLimitMS       = 1000
+	leastPercentAtTwice = 65
+	leastPercentBeyond  = 45
+	mostJudged          = 3
+	leastPercentQuiet   = 90
+	probeLimitMS        = 1000
 	// Latency is normal if its median is below so many times that before the overload.
 	recoveryFactor = 2
 )
@@ -32,6 +34,7 @@ type measurement struct {
 	started       time.Time
 	nodes         int
 	processors    float64
+	writeShare    float64
 	capacity      float64 // in requests a second
 	steps         []step
 	before, after *tally       // at a light load
@@ -43,15 +46,27 @@ type measurement struct {
 // step is one multiple of the capacity.
 type step struct {
 	*tally
+	quiet        *tally // of another API key
+	sdk          string
 	multiple     float64
 	slowestProbe time.Duration
 	elections    int
 }
 
 // percentServed compares the reads and the writes that succeeded with their parts of the capacity.
-func (s step) percentServed(capacity float64) (reads, writes float64) {
-	possible := capacity * s.duration.Seconds() / 100
-	return float64(s.reads) / (possible * (1 - writeShare)), float64(s.writes) / (possible * writeShare)
+func (m *measurement) percentServed(s step) (reads, writes float64) {
+	possible := m.capacity * s.duration.Seconds() / 100
+	if m.writeShare > 0 {
+		writes = float64(s.writes) / (possible * m.writeShare)
+	}
+	return float64(s.reads) / (possible * (1 - m.writeShare)), writes
+}
+
+func (s step) clients() string {
+	if s.sdk == noSDK {
+		return "plain clients"
+	}
+	return "the Go SDK"
 }
 
 func (m *measurement) summary() string {
@@ -76,13 +91,14 @@ func (m *measurement) printSteps(w io.Writer) {
 	whole := func(v float64) string { return fmt.Sprintf("%.0f", v) }
 	var rows [][]string
 	for _, s := range m.steps {
-		reads, writes := s.percentServed(m.capacity)
+		reads, writes := m.percentServed(s)
 		rows = append(rows, []string{
-			fmt.Sprintf("%g x", s.multiple), whole(reads), whole(writes), strconv.Itoa(s.refused), strconv.Itoa(s.abandoned), strconv.Itoa(s.failed),
+			s.clients(), fmt.Sprintf("%g x", s.multiple), whole(reads), whole(writes), whole(s.quiet.percentSucceeded()),
+			strconv.Itoa(s.refused), strconv.Itoa(s.abandoned), strconv.Itoa(s.failed),
 			whole(s.percentileMS(50)), whole(s.percentileMS(99)), whole(s.slowestProbe.Seconds() * 1000), strconv.Itoa(s.elections),
 		})
 	}
-	harness.PrintTable(w, []string{"offered", "% of reads", "% of writes", "refused", "given up", "failed", "p50 ms", "p99 ms", "slowest probe ms", "elections"}, rows)
+	harness.PrintTable(w, []string{"clients", "offered", "% of reads", "% of writes", "% of the quiet key", "refused", "given up", "failed", "p50 ms", "p99 ms", "slowest probe ms", "elections"}, rows)
 
 	fmt.Fprintln(w)
 	for _, s := range m.steps {
@@ -114,23 +130,36 @@ func (m *measurement) targets(paused bool) []loadtest.Target {
 	)
 
 	for _, s := range m.steps {
-		at := fmt.Sprintf(" at %g times the capacity", s.multiple)
-		var own []loadtest.Target
-		if s.multiple <= 0.5 {
-			own = append(own, none("refusals"+at, s.refused))
-		}
-		if s.multiple >= 1 {
-			reads, writes := s.percentServed(m.capacity)
-			own = append(own, enoughServed("share of the capacity for reads served"+at, reads), enoughServed("share of the capacity for writes served"+at, writes))
-		}
-		if !paused {
-			own = append(own, below("slowest probe"+at, s.slowestProbe.Seconds()*1000, probeLimitMS, "ms"), none("elections"+at, s.elections))
-		}
-
-		for _, t := range own {
+		for _, t := range m.targetsOf(s, paused) {
+			t.Name += fmt.Sprintf(" at %g times the capacity from %s", s.multiple, s.clients())
 			t.Reported = s.multiple > mostJudged
 			targets = append(targets, t)
 		}
+	}
+	return targets
+}
+
+func (m *measurement) targetsOf(s step, paused bool) []loadtest.Target {
+	targets := []loadtest.Target{atLeast("requests of a quiet key served", s.quiet.percentSucceeded(), leastPercentQuiet)}
+	if !paused {
+		targets = append(targets, below("slowest probe", s.slowestProbe.Seconds()*1000, probeLimitMS, "ms"), none("elections", s.elections))
+	}
+	if s.multiple <= 0.5 {
+		targets = append(targets, none("refusals", s.refused))
+	}
+	if s.multiple < 1 {
+		return targets
+	}
+
+	least := float64(leastPercentAtTwice)
+	if s.multiple > 2 {
+		least = leastPercentBeyond
+	}
+
+	reads, writes := m.percentServed(s)
+	targets = append(targets, atLeast("share of the capacity for reads served", reads, least))
+	if m.writeShare > 0 {
+		targets = append(targets, atLeast("share of the capacity for writes served", writes, least))
 	}
 	return targets
 }
@@ -143,8 +172,8 @@ func below(name string, value, limit float64, unit string) loadtest.Target {
 	return loadtest.Target{Name: name, Value: value, Limit: limit, Unit: unit, Below: true, Met: value < limit}
 }
 
-func enoughServed(name string, percent float64) loadtest.Target {
-	return loadtest.Target{Name: name, Value: percent, Limit: leastPercentServed, Unit: "%", AtLeast: true, Met: percent >= leastPercentServed}
+func atLeast(name string, percent, least float64) loadtest.Target {
+	return loadtest.Target{Name: name, Value: percent, Limit: least, Unit: "%", AtLeast: true, Met: percent >= least}
 }
 
 // conclude saves the report if one is wanted, and returns the targets that were missed as an error.

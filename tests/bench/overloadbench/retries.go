@@ -17,7 +17,6 @@ const (
 	leastPercentKept       = 65
 	leastPercentKeptByMany = 45
 	manyClients            = 1000
-	mostJudgedWithRetries  = 3 // times the capacity
 )
 
 const clientDelayLimitMS = 200
@@ -95,7 +94,7 @@ func (c comparison) targets(paused bool) []loadtest.Target {
 	}
 
 	at, kept := fmt.Sprintf(" at %g times the capacity", c.with.multiple), c.percentKept()
-	targets := []loadtest.Target{{Name: "served with retries / without" + at, Value: kept, Limit: least, Unit: "%", AtLeast: true, Met: kept >= least}}
+	targets := []loadtest.Target{atLeast("served with retries / without"+at, kept, least)}
 
 	// Clients that lack CPU time begin their requests late, and so offer less than they should.
 	slowest := max(c.without.percentileMS(99), c.with.percentileMS(99))
@@ -107,7 +106,7 @@ func (c comparison) targets(paused bool) []loadtest.Target {
 	}
 
 	for i := range targets {
-		targets[i].Reported = c.with.multiple > mostJudgedWithRetries
+		targets[i].Reported = c.with.multiple > mostJudged
 	}
 	return targets
 }
