@@ -292,7 +292,7 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	damaged, err := recovery.DamagedLogs(p.cfg.DataDir)
 	for _, folder := range damaged {
 		p.log.Warn("removing a damaged raft log that may hold erased content", "folder", folder)
-		err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, folder))
+		err = errors.Join(err, recovery.RemoveDamaged(folder))
 	}
 	err = errors.Join(err, p.disk.Err(), p.spaceFor("a copy of the raft log", p.logs.BytesAfter(p.index)))
 	if err != nil {

@@ -32,8 +32,8 @@ type Move struct {
 // SetAside moves the log, the state and what says which member they are into a new
 // folder in the data directory, and leaves the node's name, its cluster and its key: it
 // is a newcomer from then on. Nothing may have the data open, and the directory must be
-// locked. It is a matter of renaming, and costs no space by itself; what the node takes
-// from the others later does.
+// locked. It is a matter of renaming, and costs no space by itself, except for a log on a disk
+// of its own; what the node takes from the others later does.
 //
 // It returns the folder, "" if there was no data.
 func (f *File) SetAside(reason string, log *slog.Logger) (folder string, err error) {
@@ -96,14 +96,17 @@ func moveAside(dir, folder string, was Identity) error {
 			return err
 		}
 	}
-	there, err := memberData(dir)
-	if err != nil {
+	if err := raftlog.MoveOut(dir, folder); err != nil {
 		return err
 	}
-	for _, name := range there {
-		if err := ownfiles.Move(ownfiles.Disk{}, filepath.Join(dir, name), filepath.Join(folder, name)); err != nil {
-			return fmt.Errorf("%w: if it is a mount point, move what it holds yourself", err)
-		}
+
+	state := filepath.Join(dir, datadir.StateFolder)
+	there, err := ownfiles.Exists(state)
+	if there {
+		err = ownfiles.Move(ownfiles.Disk{}, state, filepath.Join(folder, datadir.StateFolder))
+	}
+	if err != nil {
+		return fmt.Errorf("%w: if it is a mount point, move what it holds yourself", err)
 	}
 	return errors.Join(fsync.Path(folder), fsync.Path(dir))
 }
@@ -112,7 +115,7 @@ func moveAside(dir, folder string, was Identity) error {
 func memberData(dir string) (there []string, err error) {
 	for _, name := range append(raftlog.Files(), datadir.StateFolder) {
 		switch found, err := ownfiles.Exists(filepath.Join(dir, name)); {
-		case found:
+		case found && !raftlog.IsVacant(dir, name):
 			there = append(there, name)
 		case err != nil:
 			return nil, fmt.Errorf("look for the node's data: %w", err)

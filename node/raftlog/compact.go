@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -45,7 +44,7 @@ func Compact(dir string) (before, after int64, err error) {
 		return 0, 0, err
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
-	return compactLog(boltPath(dir))
+	return compactLog(dir)
 }
 
 // compacted compacts an open log if more of its file is free than Options.CompactPercent,
@@ -66,10 +65,14 @@ func (s *Store) compacted() (*Store, error) {
 		return nil, fmt.Errorf("close the raft log for its compaction: %w", err)
 	}
 	began := time.Now()
-	if before, after, err := compactLog(boltPath(s.dir)); err != nil {
+	if before, after, err := compactLog(s.dir); err != nil {
 		s.o.Logger.Warn("the raft log was not compacted", "error", err)
 	} else {
 		s.o.Logger.Info("raft log compacted", "bytes_before", before, "bytes_after", after, "took", time.Since(began).Round(time.Millisecond).String())
+	}
+
+	if err := finishOverwrite(s.dir); err != nil { // which has left only a part of the log in its place
+		return nil, err
 	}
 	return openKind(s.dir, s.o)
 }
@@ -82,10 +85,11 @@ func removeCopy(path string) error {
 	return nil
 }
 
-// compactLog replaces the log at path, which must not be open, with a copy that has no
+// compactLog replaces the Bolt log of a data directory, which must not be open, with a copy that has no
 // free space.
-func compactLog(path string) (before, after int64, err error) {
-	if err := removeCopy(path); err != nil {
+func compactLog(dir string) (before, after int64, err error) {
+	path := boltPath(dir)
+	if err := errors.Join(removeCopy(path), finishOverwrite(dir)); err != nil {
 		return 0, 0, err
 	}
 	found, err := checkBolt(path)
@@ -104,10 +108,13 @@ func compactLog(path string) (before, after int64, err error) {
 	if after, err = fileSize(path + compactSuffix); err != nil {
 		return 0, 0, err
 	}
+	if placeOf(dir, Bolt) != "" {
+		return before, after, errors.Join(overwriteWith(dir, path+compactSuffix), removeCopy(path), removeConversion(dir))
+	}
 	if err := os.Rename(path+compactSuffix, path); err != nil {
 		return 0, 0, errors.Join(fmt.Errorf("put the compacted raft log in place: %w", err), removeCopy(path))
 	}
-	return before, after, fsync.Path(filepath.Dir(path))
+	return before, after, fsync.Path(dir)
 }
 
 // copyLog copies a log and syncs the copy.

@@ -40,6 +40,10 @@ func Convert(dir string, o Options) (entries uint64, err error) {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
+	if err := removeConversion(dir); err != nil {
+		return 0, err
+	}
+
 	old := o
 	old.Kind = Bolt
 	if o.Kind == Bolt {
@@ -86,8 +90,8 @@ func Convert(dir string, o Options) (entries uint64, err error) {
 // copyLogAs puts a copy of the log, of the other kind, beside it.
 func copyLogAs(dir string, from, to Options) (err error) {
 	staging := convertPath(dir)
-	if err := removeConversion(dir); err != nil {
-		return err
+	if to.Kind == WAL {
+		staging = stagingPath(dir, WAL)
 	}
 	if err := os.MkdirAll(staging, 0o700); err != nil {
 		return err
@@ -108,7 +112,7 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	}
 	built, destination := logPath(staging, to.Kind), logPath(dir, to.Kind)
 	if to.Kind == WAL {
-		if err := ownfiles.RemoveAll(ownfiles.Disk{}, destination); err != nil { // left by an interrupted first start
+		if err := empty(dir, WAL); err != nil { // left by an interrupted first start
 			return err
 		}
 	}
@@ -117,6 +121,13 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	}
 	if err := fsync.Path(staging); err != nil {
 		return err
+	}
+
+	if to.Kind == Bolt && placeOf(dir, Bolt) != "" {
+		if err := overwriteWith(dir, built); err != nil {
+			return errors.Join(err, empty(dir, Bolt))
+		}
+		return nil
 	}
 	if err := ownfiles.Move(ownfiles.Disk{}, built, destination); err != nil { // the list of segments goes last
 		return err
@@ -179,16 +190,17 @@ func sameEntries(a, b *Store) (entries uint64, err error) {
 // removeLog removes the log of a kind in one step. Of a WAL log that step takes away the list of
 // segments, since the folder may hold foreign files; removeConversion does the rest.
 func removeLog(dir, kind string) error {
-	path := boltPath(dir)
-	if kind == WAL {
-		path = walMetaPath(walPath(dir))
-	}
 	if err := removeConversion(dir); err != nil {
 		return err
 	}
-	err := os.MkdirAll(convertPath(dir), 0o700)
+	if kind == Bolt && placeOf(dir, Bolt) != "" {
+		return empty(dir, Bolt)
+	}
+
+	path, staging := pagesPath(dir, kind), stagingPath(dir, kind)
+	err := os.MkdirAll(staging, 0o700)
 	if err == nil {
-		err = ownfiles.Move(ownfiles.Disk{}, path, filepath.Join(convertPath(dir), filepath.Base(path)))
+		err = ownfiles.Move(ownfiles.Disk{}, path, filepath.Join(staging, filepath.Base(path)))
 	}
 	if err != nil {
 		return fmt.Errorf("remove the old raft log: %w", err)
@@ -196,17 +208,44 @@ func removeLog(dir, kind string) error {
 	return errors.Join(fsync.Path(dir), removeConversion(dir))
 }
 
-// removeConversion removes what an interrupted conversion left behind.
-func removeConversion(dir string) (err error) {
-	_, unmoved := os.Stat(walMetaPath(convertPath(dir)))
-	if _, gone := os.Stat(walMetaPath(walPath(dir))); unmoved == nil && errors.Is(gone, fs.ErrNotExist) {
-		err = ownfiles.RemoveAll(ownfiles.Disk{}, walPath(dir))
+// removeConversion finishes what an interrupted conversion or rewrite had decided, and removes what it left behind.
+func removeConversion(dir string) error {
+	if err := finishOverwrite(dir); err != nil {
+		return err
+	}
+
+	var err error
+	if hasLeftoverSegments(dir) {
+		err = empty(dir, WAL)
 	}
 	if err == nil {
-		err = ownfiles.RemoveAll(ownfiles.Disk{}, convertPath(dir))
+		err = errors.Join(ownfiles.RemoveAll(ownfiles.Disk{}, convertPath(dir)), removeStaging(placeOf(dir, Bolt), Bolt), removeStaging(placeOf(dir, WAL), WAL))
 	}
 	if err != nil {
 		return fmt.Errorf("remove what an interrupted conversion of the raft log left: %w", err)
 	}
 	return nil
+}
+
+// hasLeftoverSegments reports whether segments lack their list because a conversion has taken it away, or had not
+// yet moved it in. Otherwise that is damage.
+func hasLeftoverSegments(dir string) bool {
+	if _, err := os.Stat(pagesPath(dir, WAL)); !errors.Is(err, fs.ErrNotExist) {
+		return false
+	}
+
+	staging := stagingPath(dir, WAL)
+	kind, _ := KindOf(dir) // empty after an error
+	return exists(walMetaPath(staging)) || kind == Bolt && exists(pagesPath(staging, WAL))
+}
+
+// removeStaging removes the folder for copies that a place may have.
+func removeStaging(place, kind string) error {
+	switch {
+	case place == "":
+		return nil
+	case kind == WAL:
+		return ownfiles.RemoveAll(ownfiles.Disk{}, convertPath(place))
+	}
+	return ownfiles.RemoveAll(ownfiles.Disk{}, besidePath(place))
 }

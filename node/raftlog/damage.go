@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"slices"
+	"syscall"
 
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
@@ -78,14 +79,13 @@ func (s *Store) DropRemoved() error {
 
 // CopyTo copies the files of the log as they are into a new folder, and syncs them.
 func (s *Store) CopyTo(folder string) error {
-	from, names := s.dir, []string{filepath.Base(boltPath(""))}
 	err := os.Mkdir(folder, 0o700)
-	if s.bolt() == nil && err == nil {
-		from = walPath(s.dir)
-		names, err = ownNames(from)
-	}
-	for i := 0; i < len(names) && err == nil; i++ {
-		err = copyFile(filepath.Join(from, names[i]), filepath.Join(folder, names[i]))
+	switch {
+	case err != nil:
+	case s.bolt() == nil:
+		err = copyWAL(walPath(s.dir), folder)
+	default:
+		err = copyFile(boltPath(s.dir), boltPath(folder))
 	}
 	if err != nil {
 		return fmt.Errorf("copy the raft log: %w", err)
@@ -93,13 +93,23 @@ func (s *Store) CopyTo(folder string) error {
 	return errors.Join(fsync.Path(folder), fsync.Path(filepath.Dir(folder)))
 }
 
+// copyWAL copies the files of a WAL log into another folder, and syncs them.
+func copyWAL(from, to string) error {
+	names, err := ownNames(from)
+	for i := 0; i < len(names) && err == nil; i++ {
+		err = copyFile(filepath.Join(from, names[i]), filepath.Join(to, names[i]))
+	}
+	return errors.Join(err, fsync.Path(to))
+}
+
+// copyFile gives a file the content of another, and syncs it. It does not write through a link.
 func copyFile(from, to string) (err error) {
 	source, err := os.Open(from)
 	if err != nil {
 		return err
 	}
 	defer source.Close()
-	target, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	target, err := os.OpenFile(to, os.O_CREATE|os.O_TRUNC|os.O_WRONLY|syscall.O_NOFOLLOW, 0o600)
 	if err != nil {
 		return err
 	}

@@ -3,13 +3,15 @@
 //
 // Open returns a Store of one of two kinds: Bolt, a single bbolt file (raft.db,
 // hashicorp/raft-boltdb), or WAL, a folder of segments (raft-wal, hashicorp/raft-wal).
-// New logs are Bolt logs unless the options say otherwise.
+// New logs are Bolt logs unless the options or a place say otherwise.
 // Compact and Convert work on the log of a stopped node, Purge and Shrink on one that is in use.
 //
 // # What it owns
 //
 //   - The files of the log in a data directory (Files), and the keys of its stable store
 //     (KeyTerm and so on).
+//   - The place of a log on a disk of its own, which is a link or a mount point under its name (place.go),
+//     and moving a log out of a data directory and into one (move.go).
 //   - Committed, the record of how far the log is committed, which raft does not store.
 //   - The detection of damage: a read returns what was written, or ErrDamaged. The node
 //     decides what to do then, with the help of Past, RepairVote and CopyTo.
@@ -32,6 +34,8 @@
 //     (TestCompactionThatFailsLeavesTheLog, TestAConversionIsEndedByTheNext).
 //   - A purge loses no append and no vote, and leaves no byte of what it removes
 //     (TestPurgeDuringAppends, TestInterruptedPurgeLeavesTheLog).
+//   - A place stays, and keeps nothing of a log that was purged, compacted, converted or moved
+//     (TestALogInAPlaceIsRewrittenThere, TestALogMovesOutOfItsPlaceAndAnotherIn).
 //
 // # Hazards of both libraries
 //

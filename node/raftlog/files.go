@@ -1,11 +1,13 @@
 package raftlog
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/stemedb/stemedb/internal/files/ownfiles"
 )
@@ -15,7 +17,7 @@ func boltPath(dir string) string { return filepath.Join(dir, "raft.db") }
 func walPath(dir string) string  { return filepath.Join(dir, "raft-wal") }
 
 // SegmentFolder is where a WAL log has its segments. A Bolt log has no such folder.
-func (s *Store) SegmentFolder() string { return walPath(s.dir) }
+func (s *Store) SegmentFolder() string { return cmp.Or(placeOf(s.dir, WAL), walPath(s.dir)) }
 
 // Files are the names of everything in a data directory that belongs to the log, whatever
 // its kind.
@@ -36,7 +38,8 @@ func KindOf(dir string) (string, error) {
 	var there []string
 	for kind, path := range map[string]string{Bolt: boltPath(dir), WAL: walMetaPath(walPath(dir))} {
 		switch _, err := os.Stat(path); {
-		case err == nil:
+		case vacant(dir, kind):
+		case err == nil, kind == Bolt && exists(journalPath(dir)):
 			there = append(there, kind)
 		case !errors.Is(err, fs.ErrNotExist):
 			return "", fmt.Errorf("look for the raft log: %w", err)
@@ -60,8 +63,11 @@ func KindOfRemains(dir string) string {
 	return kind
 }
 
-// ownNames lists the folder of a WAL log without foreign files.
-func ownNames(folder string) ([]string, error) { return ownfiles.List(ownfiles.Disk{}, folder) }
+// ownNames lists the folder of a WAL log without foreign files, and without a copy that is being built there.
+func ownNames(folder string) ([]string, error) {
+	names, err := ownfiles.List(ownfiles.Disk{}, folder)
+	return slices.DeleteFunc(names, func(name string) bool { return name == convertPath("") }), err
+}
 
 // hasSegments reports whether a data directory holds segments of a WAL log.
 func hasSegments(dir string) bool {

@@ -58,7 +58,7 @@ func Remove(dir string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(os.RemoveAll(committedPath(dir)), removeLog(dir, kind))
+	return errors.Join(os.RemoveAll(committedPath(dir)), removeLog(dir, kind), Unlink(dir))
 }
 
 // rewrite replaces the files by a copy of the entries from an index on, which is at least 1. The caller holds s.rewriting.
@@ -67,6 +67,12 @@ func (s *Store) rewrite(ctx context.Context, from uint64) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, removeConversion(s.dir)) }()
+
+	if staging := stagingPath(s.dir, s.o.Kind); staging != convertPath(s.dir) {
+		if err := checkRoom(staging, s.BytesAfter(from-1)); err != nil {
+			return err
+		}
+	}
 
 	removals := s.engine.removalsSoFar()
 	target, err := s.openCopy()
@@ -110,10 +116,12 @@ func (s *Store) openCopy() (*Store, error) {
 			o.firstSegment = max(o.firstSegment, id+segmentGap)
 		}
 	}
-	if err := os.MkdirAll(convertPath(s.dir), 0o700); err != nil {
+
+	staging := stagingPath(s.dir, o.Kind)
+	if err := os.MkdirAll(staging, 0o700); err != nil {
 		return nil, err
 	}
-	return openKind(convertPath(s.dir), o)
+	return openKind(staging, o)
 }
 
 // segmentFiles returns the ids of a WAL log's segments by file name.
@@ -130,7 +138,8 @@ func segmentFiles(dir string) (map[string]uint64, error) {
 }
 
 // adopt replaces the log by a closed copy. One rename decides: that of the Bolt file, or of
-// the list of segments. raft-wal deletes unlisted segments when it opens a folder.
+// the list of segments. raft-wal deletes unlisted segments when it opens a folder. A Bolt file that cannot be
+// replaced is overwritten, and the rename is that of the journal.
 func (s *Store) adopt(staging string) error {
 	from, to := boltPath(staging), boltPath(s.dir)
 	if s.o.Kind == WAL {
@@ -148,6 +157,10 @@ func (s *Store) adopt(staging string) error {
 	if err != nil {
 		return err
 	}
+	if staging == convertPath(s.dir) && placeOf(s.dir, s.o.Kind) != "" {
+		to = journalPath(s.dir)
+	}
+
 	s.engine.mu.Lock()
 	defer s.engine.mu.Unlock()
 	s.o.holder().Release(pagesPath(s.dir, s.o.Kind))
@@ -155,7 +168,7 @@ func (s *Store) adopt(staging string) error {
 		return fmt.Errorf("%w: %w", ErrReopen, err)
 	}
 	renameErr := os.Rename(from, to) // if it fails, the old log is opened again
-	if err := fsync.Path(filepath.Dir(to)); err != nil {
+	if err := errors.Join(fsync.Path(filepath.Dir(to)), finishOverwrite(s.dir)); err != nil {
 		return fmt.Errorf("%w: %w", ErrReopen, err)
 	}
 	fresh, err := openEngine(s.dir, s.o)

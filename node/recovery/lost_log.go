@@ -244,12 +244,12 @@ func missing(state backup.Metadata, reached, read uint64) string {
 // one of an attempt that was interrupted, and is removed.
 func keepLog(dir, folder, reason string) error {
 	if _, unfinished := os.Stat(filepath.Join(folder, reasonFile)); unfinished == nil {
-		return removeLog(dir)
+		return raftlog.Discard(dir)
 	}
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
 	}
-	if err := moveLog(dir, folder); err != nil {
+	if err := raftlog.MoveOut(dir, folder); err != nil {
 		return err
 	}
 	return datadir.WriteFile(filepath.Join(folder, reasonFile), []byte(reason+"\n"))

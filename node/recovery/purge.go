@@ -13,7 +13,6 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/internal/files/fsync"
 	"github.com/stemedb/stemedb/internal/files/ownfiles"
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/backup"
@@ -96,7 +95,7 @@ func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
 	}
 	if err = purgeData(ctx, &cfg, r); r.DiscardDamaged && errors.Is(err, index.ErrCorrupt) {
 		cfg.Logger.Warn("removing damaged data that may hold erased content", "folder", cfg.DataDir, "error", err)
-		err = errors.Join(removeLog(cfg.DataDir), ownfiles.RemoveAll(ownfiles.Disk{}, cfg.statePath()))
+		err = errors.Join(raftlog.Discard(cfg.DataDir), ownfiles.RemoveAll(ownfiles.Disk{}, cfg.statePath()))
 	}
 	if err != nil {
 		err = fmt.Errorf("%s: %w", cfg.DataDir, err)
@@ -112,6 +111,10 @@ func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
 }
 
 func purgeData(ctx context.Context, cfg *Config, r PurgeRequest) (err error) {
+	if err := raftlog.Unlink(cfg.DataDir); err != nil {
+		return err
+	}
+
 	cfg.State.CacheBytes, cfg.State.MemTableBytes = 8<<20, 8<<20 // a node may run in this process
 	state, err := cfg.openState()
 	if err != nil {
@@ -188,29 +191,18 @@ func mergeLog(cfg *Config, state *fsm.FSM) error {
 		return err
 	}
 	cfg.Logger.Warn("a raft log that was set aside cannot be purged", "kept", kept, "error", unusable)
-	return moveLog(cfg.DataDir, kept)
+	return raftlog.MoveOut(cfg.DataDir, kept)
 }
 
-// moveLog moves what there is of a raft log into a folder.
-func moveLog(dir, folder string) error {
-	for _, name := range raftlog.Files() {
-		there, err := ownfiles.Exists(filepath.Join(dir, name))
-		if there {
-			err = ownfiles.Move(ownfiles.Disk{}, filepath.Join(dir, name), filepath.Join(folder, name))
-		}
-		if err != nil {
-			return err
-		}
+// RemoveDamaged removes the folder of a damaged log or state, and a log elsewhere to which only that folder links.
+func RemoveDamaged(folder string) error {
+	if err := raftlog.Unlink(folder); err != nil {
+		return err
 	}
-	return fsync.Path(dir)
-}
-
-// removeLog removes what there is of a raft log, whether or not it can be read.
-func removeLog(dir string) (err error) {
-	for _, name := range raftlog.Files() {
-		err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, filepath.Join(dir, name)))
+	if err := raftlog.EmptyPlace(folder); err != nil {
+		return err
 	}
-	return err
+	return ownfiles.RemoveAll(ownfiles.Disk{}, folder)
 }
 
 // unreadable names or discards the damaged parts of a retired directory, which nothing can rewrite.
@@ -223,7 +215,7 @@ func unreadable(cfg *Config, discard bool) error {
 	for _, folder := range append(logs, states...) {
 		if discard {
 			cfg.Logger.Warn("removing damaged data that may hold erased content", "folder", folder)
-			err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, folder))
+			err = errors.Join(err, RemoveDamaged(folder))
 			continue
 		}
 		err = errors.Join(err, fmt.Errorf("%s cannot be rewritten and may hold the last copy of other claims: delete it once you can do without it", folder))

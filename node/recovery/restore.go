@@ -181,6 +181,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, b *backups, r Re
 		_, kind := n.log()
 		staged.Log.Kind = cmp.Or(staged.Log.Kind, kind) // the service's settings may name it
 	}
+	staged.Log.Kind = cmp.Or(staged.Log.Kind, raftlog.NewKind(p.dataDir))
 
 	state, point, err := r.restoreWithLater(ctx, &staged, b, former, out)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/files/ownfiles"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/raftlog"
 )
 
 const (
@@ -50,34 +51,89 @@ func SetAside(dir string) (folder string, err error) {
 	return moveAside(dir)
 }
 
-// moveAside is SetAside in a data directory that is locked.
+// moveAside is SetAside in a data directory that is locked. If a part of the data cannot be moved, it puts the
+// others back.
 func moveAside(dir string) (folder string, err error) {
+	wasJoinOnly, resumed := has(dir, joinOnlyFile), has(dir, movingName)
 	note := "The data of this node was set aside for a restore. While this file exists, the node founds no cluster.\n"
 	if err := datadir.WriteFile(filepath.Join(dir, joinOnlyFile), []byte(note)); err != nil {
 		return "", err
 	}
 	held, err := nodeData(dir)
-	if err != nil || len(held) == 0 && !has(dir, movingName) {
+	if err != nil || len(held) == 0 && !resumed {
 		return "", err
 	}
+
 	moving := filepath.Join(dir, movingName)
-	if err := errors.Join(os.MkdirAll(moving, 0o700), datadir.KeepOwners(dir, moving), fsync.Path(dir)); err != nil {
-		return "", fmt.Errorf("make a folder for the old data: %w", err)
-	}
-	for _, name := range held {
-		if err := os.Rename(filepath.Join(dir, name), filepath.Join(moving, name)); err != nil {
-			return "", fmt.Errorf("set the data aside: %w: correct that, and repeat the command", err)
+	moved, err := gather(dir, moving)
+	if err != nil && !resumed {
+		undoErr := putBack(dir, moving, moved, wasJoinOnly)
+		if undoErr == nil {
+			return "", fmt.Errorf("the data cannot be set aside, so it is left as it was: %w", err)
 		}
+		err = errors.Join(err, undoErr)
 	}
-	if err := fsync.Path(moving); err != nil {
-		return "", err
+	if err == nil {
+		err = raftlog.EmptyPlace(dir)
 	}
+	if err != nil {
+		return "", fmt.Errorf("set the data aside: %w: correct that, and repeat the command", err)
+	}
+
 	for at := time.Now().UTC(); ; at = at.Add(time.Second) {
 		if name := beforeRestorePrefix + at.Format("20060102-150405"); !has(dir, name) {
 			folder = filepath.Join(dir, name)
 			return folder, ownfiles.Disk{}.Rename(moving, folder)
 		}
 	}
+}
+
+// gather fills a folder with a node's data, and returns the names that it has moved. A log on a disk of its own is
+// only copied.
+func gather(dir, folder string) (moved []string, _ error) {
+	if err := errors.Join(os.MkdirAll(folder, 0o700), datadir.KeepOwners(dir, folder), fsync.Path(dir)); err != nil {
+		return nil, fmt.Errorf("make a folder for the old data: %w", err)
+	}
+	if err := errors.Join(raftlog.CopyOutOfPlace(dir, folder), datadir.KeepOwners(dir, folder)); err != nil {
+		return nil, err
+	}
+
+	held, err := nodeData(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range held {
+		if raftlog.IsPlace(dir, name) {
+			continue
+		}
+
+		path := filepath.Join(dir, name)
+		if datadir.IsMount(path) {
+			return moved, fmt.Errorf("%s is a mount point, which only the data directory and its log may be: move what it holds into the data directory, and unmount it", path)
+		}
+		if err := os.Rename(path, filepath.Join(folder, name)); err != nil {
+			return moved, err
+		}
+		moved = append(moved, name)
+	}
+	return moved, fsync.Path(folder)
+}
+
+// putBack undoes a gather into a new folder, and the note that the node founds no cluster unless that was there before.
+func putBack(dir, folder string, moved []string, wasJoinOnly bool) error {
+	for _, name := range moved {
+		if err := os.Rename(filepath.Join(folder, name), filepath.Join(dir, name)); err != nil {
+			return err
+		}
+	}
+	if err := fsync.Path(dir); err != nil {
+		return err
+	}
+
+	if err := os.RemoveAll(folder); err != nil || wasJoinOnly {
+		return err
+	}
+	return NoteJoined(dir)
 }
 
 // nodeData names what a data directory holds of its node. That is all of ours, except for what
@@ -89,7 +145,8 @@ func nodeData(dir string) ([]string, error) {
 	}
 	staying := []string{datadir.LockFile, ".gitignore", joinOnlyFile, beforeRestorePrefix, movingName, stagingName, replacementName}
 	return slices.DeleteFunc(names, func(name string) bool {
-		return !ownfiles.AtTop(name) || slices.ContainsFunc(staying, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+		return !ownfiles.AtTop(name) || raftlog.IsVacant(dir, name) ||
+			slices.ContainsFunc(staying, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 	}), nil
 }
 

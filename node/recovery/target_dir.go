@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/stemedb/stemedb/internal/files/fsync"
 	"github.com/stemedb/stemedb/internal/files/ownfiles"
@@ -71,6 +70,7 @@ func discardUnfinished(dir string) error {
 	}
 	err := os.RemoveAll(filepath.Join(dir, replacementName))
 	if has(dir, stagingName) {
+		err = errors.Join(err, raftlog.Discard(dir))
 		for _, name := range restoredNames() {
 			err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, filepath.Join(dir, name)))
 		}
@@ -87,11 +87,8 @@ func discardUnfinished(dir string) error {
 // Interrupted tells whether Restore or SetAside has left a data directory with only a part of a node.
 func Interrupted(dir string) bool { return has(dir, stagingName) || has(dir, movingName) }
 
-// restoredNames are what a restore puts into a data directory, the identity last. Of
-// the logs it is one.
-func restoredNames() []string {
-	return slices.Concat([]string{datadir.StateFolder, acts.FileName}, raftlog.Files(), []string{identity.FileName})
-}
+// restoredNames are what a restore puts into a data directory after the log, the identity last.
+func restoredNames() []string { return []string{datadir.StateFolder, acts.FileName, identity.FileName} }
 
 // commit puts what was built into its place. It returns the folder with the data that was there, if any.
 func (p *restoreTarget) commit() (replaced string, err error) {
@@ -104,6 +101,9 @@ func (p *restoreTarget) commit() (replaced string, err error) {
 			return "", err
 		}
 		err = ownfiles.Disk{}.Rename(p.staging, staging)
+	}
+	if err == nil {
+		err = raftlog.MoveIn(staging, p.dataDir)
 	}
 	for _, name := range restoredNames() {
 		if err == nil && has(staging, name) {

@@ -3,11 +3,14 @@ package ownfiles
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
 const (
 	localFolder = "local"
+	// lostAndFound is at the top of a file system, which the data directory or the folder of its log may be.
+	lostAndFound = "lost+found"
 	// namedAtMost bounds the names in a warning. On some drives macOS adds a file to each of ours.
 	namedAtMost = 50
 )
@@ -19,9 +22,10 @@ func Foreign(dataDir string) (paths []string) {
 	for _, name := range names {
 		path := filepath.Join(dataDir, name)
 		switch {
-		case topFiles.MatchString(name), name == "lost+found":
+		case topFiles.MatchString(name), name == lostAndFound:
 		case topFolders.MatchString(name):
-			paths = append(paths, foreignWithin(Disk{}, path)...)
+			ofItsDisk := func(inside string) bool { return inside == filepath.Join(path, lostAndFound) }
+			paths = append(paths, slices.DeleteFunc(foreignWithin(Disk{}, path), ofItsDisk)...)
 		case dataDirs.MatchString(name):
 			paths = append(paths, Foreign(path)...)
 		case name == localFolder:

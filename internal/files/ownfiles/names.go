@@ -46,7 +46,7 @@ var (
 		`[0-9a-f]{12}\.zap`, `root\.bolt`,
 	)
 	innerFolders = oneOf(
-		`db(-\d+)?`, `damaged-\d+`, `checkpoint-(rewrite|fork|(copy-)?\d+)`, `snapshots`, `\d+-\d+-\d+(\.tmp)?`, `raft-wal`,
+		`db(-\d+)?`, `damaged-\d+`, `checkpoint-(rewrite|fork|(copy-)?\d+)`, `snapshots`, `\d+-\d+-\d+(\.tmp)?`, `raft-wal`, `raft-log\.convert`,
 	)
 )
 
