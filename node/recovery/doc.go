@@ -11,13 +11,15 @@
 //     from a node's own data when the others are lost for good. A command or the node's first start
 //     calls them, and both lock the data directory.
 //   - SetAside, which makes room for a restore and keeps the node from founding a cluster meanwhile.
-//     It renames our folders as they are, with any foreign files inside them.
+//     It renames our folders as they are, with any foreign files inside them. A log on a disk of its own
+//     is copied and then removed, so that the disk is free for the next log.
 //   - Replacing a log that is damaged or lost, as part of Recover or at a start (ReplaceLog). The
 //     old log is kept, and the next start finishes an interrupted replacement
 //     (node.TestANodeWithoutPeersRecoversInPlace).
 //   - Read and BackupState, which open the contents of a data directory or a backup.
 //   - Erasures outside a running cluster. A restore applies its cluster's erasures that are later than its
-//     backup, and stops at those of others (erasure_search.go). Purge applies erasures to data that was set aside or
+//     backup, and stops at those of others (erasure_search.go), unless both are copies for staging
+//     (staging_copy.go). Purge applies erasures to data that was set aside or
 //     replaced. Both also search for the claims that had expired before an erasure (TestARestoreErasesWhatHadExpired).
 //   - The later revocations and successions of signing keys, which a restore takes from the other
 //     backups and the former data of the same cluster (TestARestoreAppliesLaterKeyChanges).
@@ -32,7 +34,8 @@
 //     (Interrupted), is never served, and can be repeated (TestRestoreLooksAtTheDataDirectoryFirst,
 //     node.TestARestoreIsRepeated).
 //   - Old data is set aside only once its replacement is built, and either command finishes an
-//     interrupted move (TestEitherCommandFinishesAnInterruptedMove).
+//     interrupted move (TestEitherCommandFinishesAnInterruptedMove). A move that is refused is undone
+//     (TestDataThatCannotBeSetAsideStaysAsItWas).
 //   - After each backup that was applied to its end, the state is the one that the manifest
 //     describes (TestRestoreToAPointChecksEachBackupAgainstItsManifest).
 //   - A state is continued only by a log of the same history

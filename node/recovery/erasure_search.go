@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -81,7 +80,7 @@ func (s *erasureSearch) readNode(n formerNode) {
 		s.unreadable = append(s.unreadable, backup.Found{Path: folder, Err: err})
 		return
 	}
-	s.add(cmp.Or(n.clusterID(), filepath.Base(folder)), folder, saved)
+	s.add(cmp.Or(n.clusterID(), folderName(folder)), folder, saved)
 }
 
 // readLocation reads a data directory or a store of backups that the operator has named, and returns the ids of the
@@ -212,7 +211,7 @@ func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, b *b
 	for _, c := range s.clusters {
 		if slices.Contains(accepted, c.id) {
 			wanted = append(wanted, c.erasures...)
-		} else if !slices.Contains(r.SkipErasures, c.id) {
+		} else if !r.skips(c.id) {
 			others = append(others, c)
 		}
 	}
@@ -233,8 +232,9 @@ func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, b *b
 			return 0, 0, fmt.Errorf("look at the erasures in %s: %w", c.path, err)
 		}
 		if removed > 0 {
-			doubts = append(doubts, fmt.Sprintf("another cluster has erased %d of this backup's records, as %s lists: give --skip-erasures %s if that is a copy "+
-				"or another database, or --accept-erasures %[3]s if it is this database before or after a restore", removed, c.path, c.id))
+			doubts = append(doubts, fmt.Sprintf("another cluster has erased %d of this backup's records, as %s lists: give --skip-erasures %s,%s if both that "+
+				"and this restore are copies for staging, which also holds for their later restores; --skip-erasures %[3]s if it is another copy or database; "+
+				"or --accept-erasures %[3]s if it is this database before or after a restore", removed, c.path, c.id, stagingChoice))
 		}
 	}
 	if len(doubts) > 0 {
@@ -252,11 +252,11 @@ func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, b *b
 func (r *RestoreRequest) unreadableLists(s *erasureSearch, own string, gaps cluster.Gaps) []string {
 	lines := map[string]string{} // one for all backups of another cluster
 	for _, f := range s.unreadable {
-		name := filepath.Base(f.Path)
+		name := folderName(f.Path)
 		if f.Metadata != nil && f.Metadata.ClusterID != own {
 			name = f.Metadata.ClusterID
 		}
-		if slices.Contains(r.SkipErasures, name) || s.covers(f, own, gaps) {
+		if r.skips(name) || s.covers(f, own, gaps) {
 			continue
 		}
 

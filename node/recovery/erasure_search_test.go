@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
@@ -151,5 +153,64 @@ func TestAnUnreadableListStopsARestoreUnlessItIsCovered(t *testing.T) {
 				covered.mustHold(2, 3)
 			}
 		})
+	}
+}
+
+func TestOneChoiceSkipsEveryCopyForStagingAndNothingOfProduction(t *testing.T) {
+	dir, production := t.TempDir(), withClaims(t)
+	first := production.backUp(dir)
+	production.eraseClaim(0)
+	production.backUp(dir)
+
+	// The first copy was made without the choice, and the later ones as its error says.
+	cfg := testConfig(filepath.Join(t.TempDir(), "staging"))
+	nightly := RestoreRequest{Path: first, Replace: true}
+	var unmarked string
+	for night := range 3 {
+		out, err := Restore(t.Context(), cfg, nightly)
+		if night == 1 {
+			if !errors.Is(err, ErrDoubtfulErasures) || !strings.Contains(err.Error(), "--skip-erasures "+unmarked+",staging ") {
+				t.Fatalf("the second night: %v", err)
+			}
+			nightly.SkipErasures = []string{unmarked, stagingChoice}
+			out, err = Restore(t.Context(), cfg, nightly)
+		}
+		succeed(t, err)
+		unmarked = cmp.Or(unmarked, out.ClusterID)
+
+		staging := &expiring{t: t, cfg: cfg}
+		staging.state, err = cfg.openState()
+		succeed(t, err)
+		staging.mustHold(1, 2, 3)
+		staging.eraseClaim(1)
+		staging.backUp(dir)
+		staging.read(func(v *index.View) {
+			erased, err := ErasuresOf(v, 0)
+			succeed(t, err, erased.Save(cfg.DataDir))
+		})
+
+		logs, err := cfg.openLog()
+		succeed(t, err)
+		succeed(t, logs.SetUint64([]byte(raftlog.KeyStarts), 1), logs.Close(), staging.state.Close())
+	}
+
+	// A restore of production is asked about the copies, and its successor is never taken for one.
+	mustStopAndName(t, RestoreRequest{Path: first, SkipErasures: []string{unmarked}}, "")
+	successor, out := restoredUntilTheEnd(t, RestoreRequest{Path: production.backUp(t.TempDir())})
+	successor.eraseClaim(2)
+	successor.backUp(dir)
+	mustStopAndName(t, nightly, out.ClusterID)
+}
+
+func TestAFolderIsNoCopyForStagingByItsName(t *testing.T) {
+	first := withClaims(t).backUp(t.TempDir())
+	for _, name := range []string{"staging", "db-staging"} {
+		folder := filepath.Join(t.TempDir(), name)
+		succeed(t, os.Mkdir(folder, 0o700), os.WriteFile(filepath.Join(folder, erasuresFile), []byte("rot"), 0o600))
+
+		r := RestoreRequest{Path: first, ErasuresFrom: []string{folder}, SkipErasures: []string{stagingChoice}}
+		mustStopAndName(t, r, name+"/")
+		r.SkipErasures = append(r.SkipErasures, name+"/")
+		restoredUntilTheEnd(t, r)
 	}
 }

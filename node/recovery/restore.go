@@ -44,7 +44,7 @@ type RestoreRequest struct {
 	// ErasuresFrom are data directories and stores of backups in which to look for later erasures too.
 	ErasuresFrom []string
 	// AcceptErasures are other clusters whose erasures apply. SkipErasures are other clusters and unreadable lists
-	// to do without, by the names that ErrDoubtfulErasures gives.
+	// to do without, by the names that ErrDoubtfulErasures gives, or stagingChoice.
 	AcceptErasures, SkipErasures []string
 	// SkipKeyChanges leaves out the later revocations and successions of signing keys that the
 	// cluster's other backups know.
@@ -210,7 +210,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, b *backups, r Re
 		return err
 	}
 	out.describe(at, point, b.plan)
-	who := identity.Identity{ClusterID: identity.NewCluster()}
+	who := identity.Identity{ClusterID: r.newClusterID()}
 	if who.NodeID, err = restoredName(cfg, former); err != nil {
 		return err
 	}
