@@ -5,13 +5,19 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"sync"
 )
 
 // Supported says whether a Checker refuses anybody on this system.
 const Supported = true
 
 // Checker checks connections. Its zero value is ready, and it is safe for concurrent use.
-type Checker struct{ table socketTable }
+type Checker struct {
+	table socketTable
+
+	once     sync.Once
+	unmapped uint32 // see unmappedID
+}
 
 // socket names one end of a connection.
 type socket struct{ local, remote netip.AddrPort }
@@ -36,15 +42,19 @@ func (c *Checker) Check(conn net.Conn) error {
 		return fmt.Errorf("the user behind the connection is unknown: %w", err)
 	}
 
-	return found.check(uint32(os.Geteuid()))
+	c.once.Do(func() { c.unmapped = unmappedID(os.DirFS("/proc")) })
+	return found.check(uint32(os.Geteuid()), c.unmapped)
 }
 
-func (o owner) check(self uint32) error {
+func (o owner) check(self, unmapped uint32) error {
 	switch {
 	case !o.open:
 		return ErrClosed
 	case o.uid != self && o.uid != 0:
 		return ErrOtherUser // without the uid, which is wrong in a user namespace
+	case o.uid == unmapped:
+		return fmt.Errorf("%w, for all that the node can tell: its user namespace shows every unmapped user as its own user %d, "+
+			"so give it another user there", ErrOtherUser, unmapped)
 	}
 	return nil
 }

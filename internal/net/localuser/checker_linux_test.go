@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"golang.org/x/sys/unix"
 
@@ -96,8 +97,37 @@ func TestOnlyTheOwnUserAndRootAreAdmitted(t *testing.T) {
 		{uid: 1000, open: true}: nil, {uid: 0, open: true}: nil, {uid: 1001, open: true}: ErrOtherUser,
 		{uid: 0}: ErrClosed, {uid: 1000}: ErrClosed,
 	} {
-		if got := found.check(1000); !errors.Is(got, want) {
+		if got := found.check(1000, noUser); !errors.Is(got, want) {
 			t.Errorf("%+v: got %v, want %v", found, got, want)
+		}
+	}
+}
+
+func TestAnUnmappedUserIsNeverTheOwn(t *testing.T) {
+	const whole, container = "         0          0 4294967295\n", "0 1000 1\n1 100000 65536\n"
+	for name, tc := range map[string]struct {
+		proc     map[string]string
+		self     uint32
+		admitted bool
+	}{
+		"nobody on the machine":       {map[string]string{"self/uid_map": whole}, 65534, true},
+		"nobody in a namespace":       {map[string]string{"self/uid_map": "65534 1000 1\n"}, 65534, false},
+		"nobody in a container":       {map[string]string{"self/uid_map": container}, 65534, false},
+		"another user there":          {map[string]string{"self/uid_map": container}, 1000, true},
+		"a namespace without a map":   {map[string]string{"self/uid_map": ""}, 65534, false},
+		"another id for the unmapped": {map[string]string{"self/uid_map": container, "sys/kernel/overflowuid": "99\n"}, 99, false},
+		"nobody beside that id":       {map[string]string{"self/uid_map": container, "sys/kernel/overflowuid": "99\n"}, 65534, true},
+		"a kernel without namespaces": {map[string]string{"self/status": ""}, 65534, true},
+		"no /proc":                    {nil, 65534, false},
+	} {
+		proc := fstest.MapFS{}
+		for path, text := range tc.proc {
+			proc[path] = &fstest.MapFile{Data: []byte(text)}
+		}
+
+		err := owner{uid: tc.self, open: true}.check(tc.self, unmappedID(proc))
+		if tc.admitted && err != nil || !tc.admitted && !errors.Is(err, ErrOtherUser) {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -10,6 +10,8 @@
 //
 //   - On Linux, a connection whose owner cannot be found is refused.
 //   - A socket that its process has closed has no owner. The kernel may list it as root's, which must never count.
+//   - A user namespace shows all users that it does not map as one, usually nobody. That id is never admitted there,
+//     even if the process has it too.
 //
 // The package is part of the server and not an API for other programs.
 package localuser
