@@ -88,6 +88,8 @@ type process struct {
 	demand   *demand.Node    // likewise
 	open     *openByDefault  // nil if the settings say whether API keys are required
 	users    localuser.Checker
+	// auditLines is nil unless the settings name a file for a log collector.
+	auditLines *auditlog.Lines
 	// stopDerived ends the work of keepDerived, and waits for it.
 	stopDerived func()
 	// stopCaches saves the caches a last time.
@@ -135,6 +137,7 @@ func (p *process) serve(ctx context.Context) error {
 	if err != nil {
 		return &exitcode.Error{Code: exitUsage, Err: err}
 	}
+	p.auditLines = auditLines
 	if auditLines != nil {
 		defer func() {
 			if err := auditLines.Close(); err != nil {
@@ -288,6 +291,7 @@ func (p *process) openAudit(n *node.Node) (*auditlog.Log, error) {
 	p.makeAuditPrivate()
 	audit, err := auditlog.Open(dir, auditlog.Options{
 		FS: n.Files().FS(), MaxEntries: p.settings.AuditMaxEntries, Logger: p.log, Paused: func() bool { return n.DiskTrouble() != nil },
+		Lines: p.auditLines, Node: n.ID(),
 	})
 	if err != nil {
 		return nil, &exitcode.Error{Code: exitError, Err: err}

@@ -37,6 +37,10 @@ type Options struct {
 	// is full, which would end the process: entries are dropped and counted, those
 	// that are queued already too, and Close leaves the files as they are.
 	Paused func() bool
+	// Lines, if not nil, gets the same reads from the caller. The log remembers its gaps from one process to the
+	// next, and tells it the name of the Node for their records.
+	Lines *Lines
+	Node  string
 	// Now is the clock that ids are made from; nil is time.Now.
 	Now func() time.Time
 	// Logger receives what goes wrong behind the answers; nil is slog.Default.
@@ -365,7 +369,7 @@ func (l *Log) closeFiles() error {
 	if complete { // or else the next process records a gap
 		err = db.Delete(keyOpen, pebble.NoSync)
 	}
-	return errors.Join(err, db.Flush(), db.Close())
+	return errors.Join(err, l.keepUnmarked(db), db.Flush(), db.Close())
 }
 
 // quiet drops Pebble's chatter; its errors are returned.

@@ -14,5 +14,5 @@
 //
 // An erasure takes the words out of all earlier entries (erasure.go).
 //
-// Lines hands the same entries to a log collector, on the same terms. No erasure reaches that copy.
+// Lines hands the same entries to a log collector, on the same terms, and marks its own gaps. No erasure reaches that copy.
 package auditlog
