@@ -29,7 +29,10 @@ const (
 	syncFail   = 0.2
 )
 
-const useAnotherKey = "give a valid --api-key that may read and is not restricted to a prefix"
+const (
+	useAnotherKey = "give a valid --api-key that may read and is not restricted to a prefix"
+	beItsUser     = "run this on the node's machine, as the node's user or as root"
+)
 
 // Finding is what doctor says of one thing.
 type Finding struct {
@@ -76,12 +79,17 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		d.space(s)
 		d.purge(s)
 		d.aside(s)
+		d.auditFile(s)
 		d.embedding(s)
 		d.keys(s)
 	}
 	d.clocks(seen)
 	if len(views) == 0 && slices.ContainsFunc(seen, func(s Sighting) bool { return s.keyProblem != "" }) {
 		d.add("cluster", "", Fail, useAnotherKey, "leader, quorum and members were not examined, because the API key was not accepted")
+		return d
+	}
+	if len(views) == 0 && slices.ContainsFunc(seen, func(s Sighting) bool { return s.userRefused }) {
+		d.add("cluster", "", Fail, beItsUser, "leader, quorum and members were not examined, because this user was not let in")
 		return d
 	}
 	if len(views) == 0 {
@@ -143,7 +151,9 @@ func (d *Diagnosis) node(s *Sighting, now time.Time) {
 		fix = "nothing, unless it goes on: the checks of readiness say what it lacks"
 	}
 	d.add("status", s.Health.Node, verdict, fix, "%s, %s", s.Health.Status, orNone(s.Health.Role))
-	if s.keyProblem != "" {
+	if s.userRefused {
+		d.add("access", s.Health.Node, Warn, beItsUser, "it serves only its own user and root")
+	} else if s.keyProblem != "" {
 		d.add("access", s.Health.Node, Warn, useAnotherKey, "%s", s.keyProblem)
 	} else if s.Cluster == nil && !s.recovering() {
 		d.add("status", s.Health.Node, Warn, "see its log", "it does not report on the cluster: %s", s.Err)
@@ -166,6 +176,9 @@ func (d *Diagnosis) exposure(s *Sighting) {
 	switch {
 	case s.Open:
 		d.add("authentication", s.Health.Node, verdict, "give every node root-api-key, and do not set auth-enabled to false", "it answers without an API key: whoever it lets in may read and write")
+	case s.userRefused:
+		d.add("authentication", s.Health.Node, verdict, "give every node root-api-key, and do not set auth-enabled to false",
+			"it checks no API keys: its own user and root may read and write, and it refuses other users such as this one")
 	case s.openUnknown != "":
 		d.unknown("authentication", s.Health.Node, "ask again when the node serves requests", "%s", s.openUnknown)
 	default:
@@ -265,6 +278,14 @@ func quantity(b float64) string { return fmt.Sprintf("%.1f MiB", b/(1<<20)) }
 func (d *Diagnosis) aside(s *Sighting) {
 	if folders := s.Metrics["stemedb_data_aside_folders"]; folders > 0 {
 		d.add("data set aside", s.Health.Node, Warn, "take in what only it has: docs/runbooks/divergence.md", "it was rebuilt from the others, and keeps what it had before in %.0f folders aside-* of its data directory", folders)
+	}
+}
+
+// auditFile reports reads that are missing from the file for a log collector.
+func (d *Diagnosis) auditFile(s *Sighting) {
+	if lost := s.Metrics["stemedb_audit_lines_dropped_total"]; lost > 0 {
+		d.add("audit", s.Health.Node, Warn, "see its log and the file's disk, and take the reads of each gap from the node's own audit log: docs/operate/audit.md",
+			"reads that are missing from its audit-file since it started: %.0f", lost)
 	}
 }
 

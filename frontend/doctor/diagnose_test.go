@@ -92,6 +92,7 @@ func TestDiagnose(t *testing.T) {
 		}, "space", Fail, "minimum of 256.0 MiB: writes resume once the leader and a majority of the voters have 320.0 MiB free", nil},
 		{"no room for a copy", func(s []Sighting) { s[0].Metrics["stemedb_index_disk_bytes"] = 5e9 + 1 }, "space", Warn, "a copy of its index", nil},
 		{"a blocked purge", func(s []Sighting) { s[2].Metrics["stemedb_purge_blocked"] = 1 }, "purge", Fail, "blocked", nil},
+		{"lost reads", func(s []Sighting) { s[1].Metrics["stemedb_audit_lines_dropped_total"] = 10 }, "audit", Warn, "audit-file since it started: 10", nil},
 		{"many claims", func(s []Sighting) { s[1].Health.AssertionsCount = 80_000_000 }, "size", Warn, "holds 80 million claims", nil},
 		{"a disk that hangs", func(s []Sighting) {
 			s[0].Metrics["stemedb_disk_unavailable"], s[0].Metrics["stemedb_disk_write_waiting_seconds"] = 1, 12.34

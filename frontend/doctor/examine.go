@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -65,6 +66,7 @@ type Sighting struct {
 	metricsHidden bool // a proxy refused /metrics, not the node
 	metricsDenied bool // the node refused /metrics to the API key
 	keyUnchecked  bool // the node has no state in which it could look the API key up
+	userRefused   bool // the node checks no API keys, and does not serve this user of its machine
 	// openUnknown says why Open could not be found out, or is empty.
 	openUnknown string
 	// keyProblem says why the API key may not read the state of the cluster, or is empty.
@@ -99,8 +101,11 @@ func (s *Sighting) touch(ctx context.Context, plain *http.Client) error {
 	if resp, err = get(ctx, plain, s.URL+"/v1/lenses"); err != nil {
 		return err
 	}
+
+	// A node that checks keys answers 401. Without them, it forbids only by the user.
 	s.Open = resp.status == http.StatusOK
-	if !s.Open && resp.status != http.StatusUnauthorized && resp.status != http.StatusForbidden {
+	s.userRefused = resp.status == http.StatusForbidden && resp.code == v1.CodeForbidden
+	if !s.Open && !s.userRefused && resp.status != http.StatusUnauthorized {
 		s.openUnknown = "a request without an API key got the HTTP status " + strconv.Itoa(resp.status)
 	}
 	return nil
@@ -125,6 +130,9 @@ func Look(ctx context.Context, c *client.Client, i int, plain *http.Client) Sigh
 	}
 	if s.Cluster, err = c.Cluster(ctx, i); err != nil {
 		s.Err, s.keyProblem, s.keyUnchecked = err.Error(), keyProblem(err), errors.Is(err, client.Code(v1.CodeRecovering))
+	}
+	if s.userRefused {
+		s.keyProblem = "" // no key would help
 	}
 	if s.MetricsText, err = c.Document(ctx, i, "/metrics"); err == nil {
 		s.Metrics = samples(s.MetricsText)
@@ -158,6 +166,7 @@ func keyProblem(err error) string {
 // head is what matters of an answer.
 type head struct {
 	status          int
+	code            string // of a problem
 	date            string
 	certificateEnds time.Time
 }
@@ -176,7 +185,12 @@ func get(ctx context.Context, plain *http.Client, target string) (head, error) {
 	if resp.TLS != nil && len(resp.TLS.PeerCertificates) > 0 {
 		h.certificateEnds = resp.TLS.PeerCertificates[0].NotAfter
 	}
-	_, err = io.Copy(io.Discard, io.LimitReader(resp.Body, 1<<20)) // so that the connection is used again
+
+	body, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20)) // all of it, so that the connection is used again
+	var problem v1.Problem
+	if json.Unmarshal(body, &problem) == nil {
+		h.code = problem.Code
+	}
 	return h, err
 }
 
