@@ -253,6 +253,21 @@ func (k *identityKeeper) storedClusterID() string {
 	return view.ClusterID()
 }
 
+// databaseID is the id of the oldest cluster in this node's state. Unlike ClusterID, it is "" while a member that has lost
+// its state waits for a new one.
+func (k *identityKeeper) databaseID() string {
+	view, err := k.fsm.View()
+	if err != nil {
+		return ""
+	}
+	defer view.Close()
+
+	if gaps := view.Gaps(); len(gaps) > 0 {
+		return gaps[0].ClusterID
+	}
+	return view.ClusterID()
+}
+
 // sameCluster refuses a node of another cluster. One of the two may not have
 // a cluster yet.
 func (k *identityKeeper) sameCluster(id string) error {

@@ -93,6 +93,10 @@ func (n *Node) SignedOut(who string, session assertion.SessionRef) (bool, error)
 // ClusterID names the cluster that this node belongs to; "" before it belongs to one.
 func (n *Node) ClusterID() string { return n.identity.ClusterID() }
 
+// DatabaseID is the id of the oldest cluster that this one was restored or recovered from, or else its own;
+// "" until the node has the cluster's state.
+func (n *Node) DatabaseID() string { return n.identity.databaseID() }
+
 // ChangeMembers does an action on the cluster, at the leader or at the node that it is about.
 func (n *Node) ChangeMembers(ctx context.Context, req MemberRequest) (MemberResponse, error) {
 	return n.actions.ChangeMembers(ctx, req)

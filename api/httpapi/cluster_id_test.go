@@ -5,9 +5,13 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"github.com/stemedb/stemedb/api/httpapi"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/access"
 )
 
 func TestReadsForAnotherClusterAreRefused(t *testing.T) {
@@ -74,5 +78,64 @@ func TestABackupStatesItsConsistency(t *testing.T) {
 		if got := f.get("/v1/cluster/backup?consistency=" + level).Header().Get(v1.HeaderConsistency); got != level {
 			t.Errorf("a %s backup states %q", level, got)
 		}
+	}
+}
+
+// The request has no API key that this node knows, as one of another database's client would not.
+func TestRequestsForAnotherDatabaseAreRefusedBeforeTheirKeyIsChecked(t *testing.T) {
+	f := newFixture(t, func(c *httpapi.Config) { c.Auth.Enabled = true })
+	f.store.readErr = cluster.ErrNoLeader
+
+	synctest.Test(t, func(t *testing.T) {
+		for route := range access.Expected() {
+			method, path, _ := strings.Cut(strings.NewReplacer("{", "", "}", "").Replace(route), " ")
+			if !strings.HasPrefix(path, "/v1/") {
+				continue
+			}
+
+			request, answer := httptest.NewRequest(method, path, nil), httptest.NewRecorder()
+			request.Header.Set(v1.HeaderDatabase, "other")
+			began := time.Now()
+			f.server.ServeHTTP(answer, request)
+
+			problem := refused(t, answer, http.StatusServiceUnavailable, v1.CodeOtherDatabase)
+			if !strings.Contains(problem.Fix, "restart the program") || answer.Header().Get(v1.HeaderDatabase) != "d" {
+				t.Errorf("%s is answered with %v and %s", route, answer.Header(), answer.Body)
+			}
+			if time.Since(began) == 0 {
+				t.Errorf("%s is refused at once, so a load balancer would prefer this node", route)
+			}
+		}
+	})
+
+	if answer := f.do(http.MethodGet, "/livez", "", v1.HeaderDatabase+": other"); answer.Code != http.StatusOK {
+		t.Errorf("/livez is answered with %s", answer.Body)
+	}
+	if answer := f.do(http.MethodGet, "/v1/watch", "", v1.HeaderDatabase+": other", "Accept: "+v1.MediaEvents); !strings.HasPrefix(answer.Body.String(), "event: problem") {
+		t.Errorf("a refused watch gets %s", answer.Body)
+	}
+}
+
+func TestARestoredClusterTakesRequestsForItsDatabaseButNoOldPositions(t *testing.T) {
+	f := newFixture(t)
+	own := v1.HeaderDatabase + ": d"
+	read[v1.AssertResponse](t, f.do(http.MethodPost, "/v1/assert", text(t, signed(claim(), "fda")), jsonType, own), http.StatusCreated)
+	refused(t, f.do(http.MethodGet, "/v1/feed?after=1&cluster_id=d", "", own), http.StatusConflict, v1.CodeHistoryMismatch)
+}
+
+// joining is the store of a node that has no state yet, but would store a write once it has.
+type joining struct{ *store }
+
+func (joining) DatabaseID() string { return "" }
+
+func TestANodeThatDoesNotKnowItsDatabaseTakesNoRequestForOne(t *testing.T) {
+	f := newFixture(t)
+	f.server.Attach("n1", joining{f.store})
+	own := v1.HeaderDatabase + ": d"
+	refused(t, f.do(http.MethodPost, "/v1/assert", text(t, signed(claim(), "fda")), jsonType, own), http.StatusServiceUnavailable, v1.CodeRecovering)
+
+	answer := f.do(http.MethodGet, "/v1/health", "", own)
+	if answer.Code != http.StatusOK || answer.Header()[v1.HeaderDatabase] != nil {
+		t.Errorf("/v1/health is answered with %v and %s", answer.Header(), answer.Body)
 	}
 }

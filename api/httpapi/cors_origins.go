@@ -118,11 +118,11 @@ func (s *Server) allowsOrigin(origin string) bool {
 var (
 	corsRequestHeaders = strings.Join([]string{
 		"Content-Type", "Authorization", "Last-Event-ID", v1.HeaderAPIKey, v1.HeaderAgentID, v1.HeaderRequestID, v1.HeaderPoWNonce, v1.HeaderPoWTimestamp,
-		v1.HeaderVouch, v1.HeaderVerbatim, v1.HeaderStage, v1.HeaderImport, v1.HeaderCluster, v1.HeaderScope, "traceparent", "tracestate",
+		v1.HeaderVouch, v1.HeaderVerbatim, v1.HeaderStage, v1.HeaderImport, v1.HeaderCluster, v1.HeaderDatabase, v1.HeaderScope, "traceparent", "tracestate",
 	}, ", ")
 	corsAnswerHeaders = strings.Join([]string{
 		v1.HeaderNode, v1.HeaderIndex, v1.HeaderConsistency, v1.HeaderRequestID, "Retry-After", v1.HeaderQuotaLimit, v1.HeaderQuotaRemaining, v1.HeaderQuotaReset,
-		v1.HeaderCluster, v1.HeaderScope, v1.HeaderTotal, v1.HeaderNextCursor, v1.HeaderNextAfter, v1.HeaderNote, v1.HeaderCompleteFrom,
+		v1.HeaderCluster, v1.HeaderDatabase, v1.HeaderScope, v1.HeaderTotal, v1.HeaderNextCursor, v1.HeaderNextAfter, v1.HeaderNote, v1.HeaderCompleteFrom,
 	}, ", ")
 )
 

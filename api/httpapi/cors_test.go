@@ -47,7 +47,7 @@ func TestPagesOfAllowedOriginsMayRead(t *testing.T) {
 				if got.Get("Access-Control-Allow-Origin") != tc.want {
 					t.Errorf("%s (%d): allows %q, want %q", target, w.Code, got.Get("Access-Control-Allow-Origin"), tc.want)
 				}
-				if exposed := got.Get("Access-Control-Expose-Headers"); (tc.want != "") != strings.Contains(exposed, v1.HeaderIndex) {
+				if exposed := got.Get("Access-Control-Expose-Headers"); (tc.want != "") != (strings.Contains(exposed, v1.HeaderIndex) && strings.Contains(exposed, v1.HeaderDatabase)) {
 					t.Errorf("%s: exposes %q", target, exposed)
 				}
 				if varies := slices.Contains(got.Values("Vary"), "Origin"); varies != (tc.allowed != nil && tc.allowed[0] != "*") {
@@ -84,7 +84,7 @@ func TestPreflightNeedsNoKey(t *testing.T) {
 					t.Errorf("%s is not allowed", method)
 				}
 			}
-			for _, header := range []string{"Content-Type", "X-API-Key", "Authorization", "X-Agent-Id", "X-PoW-Nonce", "X-PoW-Timestamp", "Last-Event-ID"} {
+			for _, header := range []string{"Content-Type", "X-API-Key", "Authorization", "X-Agent-Id", "X-PoW-Nonce", "X-PoW-Timestamp", "Last-Event-ID", v1.HeaderDatabase} {
 				if !strings.Contains(got.Get("Access-Control-Allow-Headers"), header) {
 					t.Errorf("%s is not allowed", header)
 				}

@@ -24,6 +24,7 @@
 //   - A parameter that is not understood is an error. If it were ignored, a misspelt filter
 //     would widen an answer.
 //   - A read that names another cluster is refused, because its positions mean nothing in this log.
+//   - A request that names another database is refused before anything of it is read, charged or stored.
 //   - A response of status 500 tells the client only its request id, and the log has the rest.
 //     Bodies are never logged.
 //   - No label of a metric has a value that a client chooses.

@@ -138,6 +138,7 @@ func problemKinds() []problemKind {
 		{v1.CodeLogGap, conflict, "The log does not continue that backup", 0},
 		{v1.CodeLogUnchanged, conflict, "There is nothing new in the log", 0},
 		// The state of the node and the cluster.
+		{v1.CodeOtherDatabase, unavailable, "The node belongs to another database", 0},
 		{v1.CodeNodeRemoved, unavailable, "The node was removed from the cluster", 5},
 		{v1.CodeNodeDiverged, unavailable, "The node has another history than the cluster", 5},
 		{v1.CodeNoLeader, unavailable, "The cluster has no leader", 1},

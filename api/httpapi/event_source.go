@@ -56,7 +56,7 @@ func isEventSource(c *call) bool {
 // refuseInStream answers with a stream whose only event is a problem, so that an EventSource tries again.
 func (s *Server) refuseInStream(c *call, problem *v1.Problem) error {
 	var event bytes.Buffer
-	if err := writeEvent(&event, v1.WatchProblem, s.startOfRefusedWatch(c), problem); err != nil {
+	if err := writeEvent(&event, v1.WatchProblem, s.startOfRefusedWatch(c, problem), problem); err != nil {
 		return err
 	}
 	beginEvents(c)
@@ -66,7 +66,7 @@ func (s *Server) refuseInStream(c *call, problem *v1.Problem) error {
 
 // startOfRefusedWatch is the id with which a refused client misses nothing when it comes back. It is
 // empty if the client is better off repeating its request as it is.
-func (s *Server) startOfRefusedWatch(c *call) string {
+func (s *Server) startOfRefusedWatch(c *call, problem *v1.Problem) string {
 	r := c.Request()
 	if after := resumesAfter(r); after != "" {
 		position, err := v1.ParsePosition(after)
@@ -74,6 +74,9 @@ func (s *Server) startOfRefusedWatch(c *call) string {
 			return ""
 		}
 		return v1.FormatPosition(position)
+	}
+	if problem.Code == v1.CodeOtherDatabase { // whose positions mean nothing to the client
+		return ""
 	}
 	store, err := s.store()
 	if query := r.URL.Query(); err != nil || query.Has("since") || query.Has("after") {

@@ -262,6 +262,7 @@ func answerHeaders() object {
 		v1.HeaderRequestID:   object{"description": "Names the request in logs.", "schema": text},
 		v1.HeaderNode:        object{"description": "The node that answered.", "schema": text},
 		v1.HeaderCluster:     object{"description": "The id of the cluster that answered.", "schema": text},
+		v1.HeaderDatabase:    object{"description": "Names the database, also after a restore. Send it back, and any other database refuses the request.", "schema": text},
 		v1.HeaderIndex:       object{"description": "The log index that the answer rests on.", "schema": text},
 		v1.HeaderConsistency: object{"description": "The consistency of a read.", "schema": text},
 	}

@@ -100,6 +100,9 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		c.decodePath()
 		c.prepaid = prepaid(c.Request())
 		c.probe = r.access == auth.Probe
+		if err := s.checkDatabase(c, &r); err != nil {
+			return err
+		}
 		if err := s.authorize(c, &r); err != nil {
 			return err
 		}
@@ -177,7 +180,7 @@ func (r *route) refusals() (codes []string) {
 		codes = append(codes, v1.CodeUnknownParameter, v1.CodeInvalidParameter)
 	}
 	if r.versioned() {
-		codes = append(codes, assertion.CodeHashInvalid)
+		codes = append(codes, assertion.CodeHashInvalid, v1.CodeOtherDatabase)
 	}
 	if r.body != nil && slices.Contains(r.body.media, v1.MediaJSON) {
 		codes = append(codes, jsonCodes()...)

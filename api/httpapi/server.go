@@ -90,8 +90,8 @@ type Server struct {
 type storeWithNode struct {
 	node  string
 	store Store
-	// cluster is the value of v1.HeaderCluster once it is known, shared by all answers.
-	cluster atomic.Pointer[[]string]
+	// cluster and database are the values of v1.HeaderCluster and v1.HeaderDatabase.
+	cluster, database lastingHeader
 }
 
 // New makes a Server. The error says which part of the Config is wrong, or is

@@ -32,6 +32,9 @@ type Store interface {
 	// ClusterID names the cluster of the node, "" until it is in one. It does not
 	// change after that.
 	ClusterID() string
+	// DatabaseID names the node's database, which outlasts restores. It is "" until the node has the
+	// cluster's state, and does not change after that.
+	DatabaseID() string
 	// Behind says why the node is cut off or far behind, and is nil while it is not. It does not wait.
 	Behind() error
 	// Health, Ready and Cluster describe the node; they do not wait.

@@ -157,6 +157,8 @@ func (s *store) Behind() error {
 
 func (s *store) ClusterID() string { return "c" }
 
+func (s *store) DatabaseID() string { return "d" }
+
 func (s *store) Health(context.Context) v1.Health {
 	count, _ := s.state()
 	return v1.Health{Status: "ok", AssertionsCount: count, Node: "n1", Leader: "n1", Role: "leader", Index: s.Entries}

@@ -74,6 +74,9 @@ const (
 	CodeLogGap       = "log_gap"
 	CodeLogUnchanged = "log_unchanged"
 
+	// CodeOtherDatabase: the request's HeaderDatabase is not that of the node, which has done nothing.
+	CodeOtherDatabase = "other_database"
+
 	CodeNodeRemoved        = "node_removed"
 	CodeNodeDiverged       = "node_diverged"
 	CodeNoLeader           = "no_leader"

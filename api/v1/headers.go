@@ -8,6 +8,9 @@ const (
 	// cluster has a new one, and log indexes only compare within one cluster. A read
 	// may send it too, with the meaning of the parameter cluster_id.
 	HeaderCluster = "X-Stemedb-Cluster"
+	// HeaderDatabase names the database that answered: the oldest of its former clusters, or else its cluster.
+	// So a restore keeps it. A request may send it back, and any other database then refuses with CodeOtherDatabase.
+	HeaderDatabase = "X-Stemedb-Database"
 	// HeaderIndex is the log index of the state that a read was answered from,
 	// or at which a write was decided. Sent back as min_index it makes a later
 	// read, on whatever node, see at least that state.

@@ -85,6 +85,7 @@ func (s *store) entries() uint64 {
 
 func (*store) LogTime() uint64                                                 { return uint64(time.Now().Unix()) }
 func (*store) Behind() error                                                   { return nil }
+func (*store) DatabaseID() string                                              { return "test" }
 func (*store) ClusterID() string                                               { return "test" }
 func (*store) RecordAct(context.Context, cluster.Caller, assertion.AuditEvent) {}
 
