@@ -10,7 +10,7 @@ import (
 // CheckBlocks asks which claims an edition must leave out, because a person has removed them. It
 // needs the role write.
 func (c *Client) CheckBlocks(ctx context.Context, r v1.BlockCheckRequest) (*v1.BlockCheckResponse, error) {
-	return sendJSON[v1.BlockCheckResponse](ctx, c, http.MethodPost, "/v1/blocks/check", r)
+	return exchange[v1.BlockCheckResponse](ctx, c, call{method: http.MethodPost, path: "/v1/blocks/check", onlyReads: true}, r)
 }
 
 // Blocks lists the erasures and rejections that keep rows out of imports; it needs the role auditor or admin.

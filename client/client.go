@@ -40,6 +40,9 @@ type Client struct {
 	seen      seen
 	form      batchForm
 	warnings  warnings
+
+	database    ownDatabase
+	mustCompare atomic.Bool // whether a write has to wait for compareDatabases
 }
 
 // Option changes a client's behaviour.

@@ -76,6 +76,13 @@
 // The client works with nodes of its own version and of the previous one. If a node of a lower version does not
 // understand a request, the error is ErrNodeTooOld and names the node's version. Upgrade nodes before clients.
 //
+// # Other databases
+//
+// A client stays with the first database that has answered it, and a restore keeps a database's name. A node of another
+// one refuses with v1.CodeOtherDatabase before it does anything, and the client tries the next endpoint. If only
+// such nodes answer, a watch or a call with a position ends with v1.CodeHistoryMismatch. Methods that take the
+// number of an endpoint, such as Health, ask that node whichever database it belongs to.
+//
 // # Restores
 //
 // A restored cluster has a new id, and a gap in its log where writes were lost. The client notices that, and

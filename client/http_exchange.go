@@ -29,6 +29,11 @@ type call struct {
 	body                      []byte
 	// cluster, unless it is empty, is the only cluster that may answer.
 	cluster string
+	// anyNode says that the client chooses the node, and so has to stay with its database. A caller
+	// that asks one particular node gets its answer, whichever database it belongs to.
+	anyNode bool
+	// onlyReads marks a read whose method is not GET.
+	onlyReads bool
 	// work is the proof of work that the node has asked for.
 	work *assertion.Work
 	// once says that doing it twice is not the same as doing it once: it is tried
@@ -89,6 +94,9 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	if k.cluster != "" {
 		req.Header.Set(v1.HeaderCluster, k.cluster)
 	}
+	if k.anyNode {
+		c.database.addTo(req)
+	}
 	if k.work != nil {
 		req.Header.Set(v1.HeaderPoWNonce, strconv.FormatUint(k.work.Nonce, 10))
 		req.Header.Set(v1.HeaderPoWTimestamp, strconv.FormatUint(k.work.Timestamp, 10))
@@ -109,6 +117,9 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return c.noAnswer(endpoint, pulse.why(err))
+	}
+	if k.anyNode {
+		c.database.note(resp)
 	}
 	c.seen.note(current, k.method, resp.Header)
 	c.form.note(resp.Header)

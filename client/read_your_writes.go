@@ -104,7 +104,7 @@ func (c *Client) attempt(ctx context.Context, endpoint string, k call, out any) 
 // probeFor returns a linearizable read that the key of a request is allowed to make.
 func probeFor(k call) call {
 	if k.path == backupPath { // too costly to start for its headers alone
-		return call{method: http.MethodGet, path: "/v1/cluster/keys"}
+		return call{method: http.MethodGet, path: "/v1/cluster/keys", anyNode: true}
 	}
 	k.query = maps.Clone(k.query)
 	for _, name := range []string{"consistency", "max_stale", "min_index"} {

@@ -26,6 +26,11 @@ const (
 // a node that hangs, it goes round the other endpoints, then pauses. A retry after
 // `overloaded` also needs a credit. An attempt that has none even after a pause is not sent.
 func (c *Client) do(ctx context.Context, k call, out any) (result error) {
+	if err := c.compareDatabases(ctx, k); err != nil {
+		return err
+	}
+	k.anyNode = true
+
 	paid := false // whether the call has spent a credit
 	defer func() {
 		if wasServed(result) {
@@ -39,6 +44,7 @@ func (c *Client) do(ctx context.Context, k call, out any) (result error) {
 	began := time.Now()
 	var building error // the last progress that an embedded node has reported
 	var refused error  // a node's last refusal of a read, which says more than another node's silence
+	var others otherDatabases
 	round := firstRound{left: len(c.endpoints)}
 	for attempt := 1; ; attempt++ {
 		err := c.sendThroughWindow(ctx, at, k, out)
@@ -75,10 +81,10 @@ func (c *Client) do(ctx context.Context, k call, out any) (result error) {
 		if !next.again || c.attempts == 1 || ctx.Err() != nil {
 			return err
 		}
-		if k.method == http.MethodGet && untouched(err) {
+		if k.method == http.MethodGet && untouched(err) && !errors.Is(err, Code(v1.CodeOtherDatabase)) {
 			refused = err
 		}
-		err = cmp.Or(refused, err)
+		err = cmp.Or(refused, others.report(err, k.hasPosition(), len(c.endpoints)))
 		if attempt >= c.attempts {
 			return c.gaveUp(err)
 		}

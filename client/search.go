@@ -83,5 +83,5 @@ func (c *Client) Search(ctx context.Context, s Search) (*v1.SearchResponse, erro
 		}
 		return get[v1.SearchResponse](ctx, c, "/v1/search", params)
 	}
-	return exchange[v1.SearchResponse](ctx, c, call{method: http.MethodPost, path: "/v1/search", query: params}, v1.SearchRequest{Text: s.Text, Vector: s.Vector})
+	return exchange[v1.SearchResponse](ctx, c, call{method: http.MethodPost, path: "/v1/search", query: params, onlyReads: true}, v1.SearchRequest{Text: s.Text, Vector: s.Vector})
 }

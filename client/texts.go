@@ -26,5 +26,5 @@ func (c *Client) PrepareForget(ctx context.Context, req v1.ForgetRequest) (*v1.F
 
 // readByPost is a read whose request is a body.
 func readByPost[T any](ctx context.Context, c *Client, path string, req any) (*T, error) {
-	return exchange[T](ctx, c, call{method: http.MethodPost, path: path, query: c.values(Query{})}, req)
+	return exchange[T](ctx, c, call{method: http.MethodPost, path: path, query: c.values(Query{}), onlyReads: true}, req)
 }

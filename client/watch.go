@@ -19,6 +19,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
+const feedPath = "/v1/feed"
+
 // Feed returns one page of changes after a position of the log, "" for its
 // beginning. A position that a restore has lost is refused with v1.CodeHistoryMismatch.
 func (c *Client) Feed(ctx context.Context, after string, limit int, want Consistency) (*v1.FeedResponse, error) {
@@ -26,7 +28,7 @@ func (c *Client) Feed(ctx context.Context, after string, limit int, want Consist
 	if after != "" {
 		v.Set("after", after)
 	}
-	return get[v1.FeedResponse](ctx, c, "/v1/feed", v)
+	return get[v1.FeedResponse](ctx, c, feedPath, v)
 }
 
 // Change is one event of a watch; Event or Resolution is set.
@@ -48,6 +50,7 @@ type Change struct {
 // such as too many watches or no connection, it logs one warning and keeps trying.
 //
 // A restore ends it with v1.CodeHistoryMismatch, and so does a position that a restore has lost.
+// It passes nodes of another database by, and ends in the same way if no other nodes answer all its attempts.
 func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		after, cluster := after, q.ClusterID
@@ -113,6 +116,10 @@ func (w *watch) run(ctx context.Context) {
 			w.yield(Change{}, failure)
 			return
 		}
+		if failure := w.noteOtherDatabase(err); failure != nil {
+			w.yield(Change{}, failure)
+			return
+		}
 		next := outlook(err)
 		switch {
 		case err == nil: // a node has served it for a while
@@ -148,11 +155,29 @@ type watch struct {
 	last    *v1.Outcome
 	yield   func(Change, error) bool
 	stopped bool
+	// refusals counts the connections in a row that another database has refused.
+	refusals int
 
 	workedAt time.Time   // when it began, or when the last connection ended that has worked
 	warned   atomic.Bool // of the failures since then
 	// endedWithoutError says so of the previous connection.
 	endedWithoutError bool
+}
+
+// noteOtherDatabase takes the error with which a connection has ended. It returns the watch's own error once the
+// database seems to be replaced.
+func (w *watch) noteOtherDatabase(err error) error {
+	refusal, ok := errors.AsType[*Error](err)
+	if !ok || refusal.Code != v1.CodeOtherDatabase {
+		w.refusals = 0
+		return nil
+	}
+
+	w.refusals++
+	if w.refusals < max(w.client.attempts, len(w.client.endpoints)) {
+		return nil
+	}
+	return lostPosition(refusal)
 }
 
 // quietFailure is how long a watch may fail without a warning. An ordinary failover is shorter.
@@ -193,6 +218,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 	if w.cluster != "" {
 		r.Header.Set(v1.HeaderCluster, w.cluster)
 	}
+	w.client.database.addTo(r)
 	passTrace(r)
 
 	hanging := time.AfterFunc(quietFailure, func() { w.warn(ctx, fmt.Errorf("%w from %s", ErrUnreachable, endpoint)) })
@@ -201,6 +227,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 	if err != nil {
 		return w.client.noAnswer(endpoint, pulse.why(err))
 	}
+	w.client.database.note(resp)
 	resp.Body = pulse.leave(resp.Body, silence)
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {

@@ -146,5 +146,5 @@ func (c *Client) AssertNDJSON(ctx context.Context, body []byte) (*v1.BatchRespon
 func (c *Client) Prepare(ctx context.Context, a *assertion.Assertion) (*v1.PrepareResponse, error) {
 	unsigned := *a
 	unsigned.Signatures = nil
-	return sendJSON[v1.PrepareResponse](ctx, c, http.MethodPost, "/v1/assert/prepare", &unsigned)
+	return exchange[v1.PrepareResponse](ctx, c, call{method: http.MethodPost, path: "/v1/assert/prepare", onlyReads: true}, &unsigned)
 }

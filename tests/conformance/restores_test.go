@@ -53,17 +53,23 @@ func (c clientCall) check(t *testing.T, db *client.Client) {
 	}
 }
 
-func TestRestores(t *testing.T) {
+func TestRestores(t *testing.T) { playExchanges(t, "client/restores.json") }
+
+func TestOtherDatabases(t *testing.T) { playExchanges(t, "client/databases.json") }
+
+func playExchanges(t *testing.T, file string) {
+	t.Helper()
 	for _, tc := range load[struct {
 		Name      string
+		Attempts  int
 		Calls     []clientCall
 		Exchanges []struct {
-			Request, Cluster, Body string
-			Status                 int
-			Headers                map[string]string
-			Meanwhile              *clientCall
+			Request, Cluster, Database, Body string
+			Status                           int
+			Headers                          map[string]string
+			Meanwhile                        *clientCall
 		}
-	}](t, "client/restores.json") {
+	}](t, file) {
 		t.Run(tc.Name, func(t *testing.T) {
 			var db *client.Client
 			var asked atomic.Int64
@@ -78,6 +84,9 @@ func TestRestores(t *testing.T) {
 				if meant := r.Header.Get(v1.HeaderCluster); request != e.Request || meant != e.Cluster {
 					t.Errorf("request %d is %s for %q, want %s for %q", n, request, meant, e.Request, e.Cluster)
 				}
+				if meant := r.Header.Get(v1.HeaderDatabase); meant != e.Database {
+					t.Errorf("request %d is for the database %q, want %q", n, meant, e.Database)
+				}
 				if e.Meanwhile != nil {
 					e.Meanwhile.check(t, db)
 				}
@@ -88,7 +97,11 @@ func TestRestores(t *testing.T) {
 				_, _ = io.WriteString(w, e.Body)
 			}))
 			defer node.Close()
-			db, err := client.New([]string{node.URL}, client.ReadYourWrites())
+			options := []client.Option{client.ReadYourWrites()}
+			if tc.Attempts > 0 {
+				options = append(options, client.WithAttempts(tc.Attempts))
+			}
+			db, err := client.New([]string{node.URL}, options...)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -131,7 +131,7 @@ func (a *App) Client() (*client.Client, error) {
 	if a.DataDir != "" {
 		return a.privateClient()
 	}
-	options := []client.Option{client.OnWait(a.OnWait), client.WithLogger(slog.New(slog.DiscardHandler))}
+	options := []client.Option{client.CompareDatabases(), client.OnWait(a.OnWait), client.WithLogger(slog.New(slog.DiscardHandler))}
 	if a.APIKey != "" {
 		options = append(options, client.WithAPIKey(a.APIKey))
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/process/localnode"
 )
@@ -163,6 +164,7 @@ func (n *privateNode) RoundTrip(request *http.Request) (*http.Response, error) {
 	request = request.Clone(request.Context())
 	request.URL.Host, request.Host = strings.TrimPrefix(user.URL, "http://"), ""
 	request.Header.Set("X-API-Key", user.APIKey)
+	request.Header.Del(v1.HeaderDatabase) // the client follows the folder, whichever database that holds
 	if n.loads {
 		request.Header.Set(localnode.HeaderNoSuggestions, "true")
 	}
