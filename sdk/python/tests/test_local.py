@@ -164,6 +164,17 @@ def test_an_open_memory_does_not_go_on_without_its_folder(folder: Path) -> None:
         assert memory.explain("Kiln", "probe 1").value == 1
 
 
+def test_an_open_memory_follows_its_folder_to_another_database(folder: Path) -> None:
+    with Memory(path=folder.with_name("other")) as other:
+        state(other, 2)
+    with Memory(path=folder) as memory:
+        state(memory, 1)
+        moved = folder.rename(folder.with_name("moved"))
+        wait_for(lambda: not runs(moved))
+        folder.with_name("other").rename(folder)
+        assert memory.explain("Kiln", "probe 2").value == 2
+
+
 def test_what_cannot_work_says_what_to_do(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(ValueError, match="not both"):
         Memory("http://127.0.0.1:1", path=folder)

@@ -34,6 +34,17 @@ def check(db: Client, call: Case) -> None:
 
 @cases("client/restores.json")
 def test_scripted_restores(fake: FakeNodes, case: Case) -> None:
+    play(fake, case)
+
+
+@cases("client/databases.json")
+def test_scripted_other_databases(fake: FakeNodes, case: Case) -> None:
+    play(fake, case)
+    sent = [each.headers.get("X-Stemedb-Database", "") for each in fake.requests]
+    assert sent == [each["database"] for each in case["exchanges"]]
+
+
+def play(fake: FakeNodes, case: Case) -> None:
     def answer(exchange: Case) -> Answer:
         def meanwhile() -> None:
             if "meanwhile" in exchange:
@@ -41,7 +52,8 @@ def test_scripted_restores(fake: FakeNodes, case: Case) -> None:
 
         return Answer(exchange["body"], exchange["status"], exchange["headers"], meanwhile)
 
-    with Client(fake.play(*map(answer, case["exchanges"]))) as db:
+    urls = fake.play(*map(answer, case["exchanges"]))
+    with Client(urls, attempts=case.get("attempts", 12)) as db:
         for call in case["calls"]:
             check(db, call)
     sent = [

@@ -39,6 +39,20 @@ test("memories share a node, which comes back after a crash and stops with the l
   assert.equal(nodeOn(path), undefined);
 });
 
+test("an open memory follows its folder to another database", onLinux, async () => {
+  const [path, otherPath] = [join(temporaryFolder(), "memory"), join(temporaryFolder(), "other")];
+  const [memory, other] = [new Memory({ path }), new Memory({ path: otherPath })];
+  await Promise.all([memory.remember("Kiln", "peak", 1200, "log"), other.remember("Kiln", "peak", 900, "log")]);
+  await other.close();
+
+  const node = nodeOn(path) ?? assert.fail("no node runs");
+  renameSync(path, `${path} before`);
+  renameSync(otherPath, path);
+  process.kill(node, "SIGKILL");
+  assert.equal((await memory.explain("Kiln", "peak")).value, 900);
+  await memory.close();
+});
+
 test("programs that never close their memory end, and so does their node", onLinux, async () => {
   const path = temporaryFolder();
   const code = `import { Memory } from "stemedb";

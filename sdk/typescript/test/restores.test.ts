@@ -1,4 +1,5 @@
-// The cases of sdk/conformance/client/restores.json: a cluster that is restored while its clients run.
+// The cases of restores.json and databases.json in sdk/conformance/client: a database that is restored or replaced while
+// its clients run.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,14 +19,22 @@ interface Call {
 interface Exchange {
   request: string;
   cluster: string;
+  database?: string;
   status: number;
   headers: Record<string, string>;
   body: string;
   meanwhile?: Call;
 }
 
-const cases: { name: string; calls: Call[]; exchanges: Exchange[] }[] = JSON.parse(
-  readFileSync(join(REPOSITORY, "sdk/conformance/client/restores.json"), "utf8"),
+interface Case {
+  name: string;
+  attempts?: number;
+  calls: Call[];
+  exchanges: Exchange[];
+}
+
+const cases = ["restores.json", "databases.json"].flatMap((file): Case[] =>
+  JSON.parse(readFileSync(join(REPOSITORY, "sdk/conformance/client", file), "utf8")),
 );
 
 async function check(db: Client, { call, positions = [], error, ...query }: Call): Promise<void> {
@@ -46,22 +55,23 @@ async function check(db: Client, { call, positions = [], error, ...query }: Call
   assert.deepEqual([seen, code], [positions, error]);
 }
 
-for (const { name, calls, exchanges } of cases) {
+for (const { name, attempts, calls, exchanges } of cases) {
   test(name, async (t) => {
     const sent: unknown[] = [];
     const url = await serve(t, async (request, response) => {
       const exchange = exchanges[sent.length];
       const target = new URL(request.url ?? "", url);
       target.searchParams.sort();
-      sent.push([`${request.method} ${target.pathname}${target.search}`, request.headers["x-stemedb-cluster"] ?? ""]);
+      const { "x-stemedb-cluster": cluster = "", "x-stemedb-database": database = "" } = request.headers;
+      sent.push([`${request.method} ${target.pathname}${target.search}`, cluster, database]);
       if (exchange?.meanwhile) await check(db, exchange.meanwhile);
       response.writeHead(exchange?.status ?? 400, exchange?.headers).end(exchange?.body);
     });
-    const db = new Client(url, { readYourWrites: true });
+    const db = new Client(url, { readYourWrites: true, attempts });
     for (const call of calls) await check(db, call);
     assert.deepEqual(
       sent,
-      exchanges.map(({ request, cluster }) => [request, cluster]),
+      exchanges.map(({ request, cluster, database = "" }) => [request, cluster, database]),
     );
   });
 }

@@ -12,6 +12,7 @@ from typing import Any
 import httpx2
 
 from ._credits import RetryCredits, credit_pause
+from ._database import Failures, database_of
 from ._http import Call, base_url, encode_json, read_json
 from ._io import IO, Probe, Reply
 from ._local import LocalNode
@@ -69,14 +70,15 @@ class Cluster:
         self._api_key = _api_key(options, from_environment=path is None)
         self._timeout = options.get("timeout", 60)
         self._absolute = "timeout" in options  # the default does not cut off a node that works
-        self._attempts = options.get("attempts", _ATTEMPTS_PER_NODE * len(self._nodes))
-        if self._timeout <= 0 or self._attempts < 1:
+        self.attempts = options.get("attempts", _ATTEMPTS_PER_NODE * len(self._nodes))
+        if self._timeout <= 0 or self.attempts < 1:
             raise ValueError("timeout and attempts must be positive")
         self._max_work = options.get("max_work", 26)
         self._read_your_writes = options.get("read_your_writes", True)
         self._hung_until = dict.fromkeys(self._nodes, 0.0)
         self._windows = {node: PerProcess(Window) for node in self._nodes}
         self._credits = PerProcess(RetryCredits)
+        self._database = ""  # the first that has answered; a client of a folder follows the folder
         self.seen = Seen()
         self.warnings = Warnings()
         self.preferred = random.choice(self._nodes)  # so that many clients spread out
@@ -121,8 +123,7 @@ class Cluster:
         """
         deadline = time.monotonic() + self._timeout
         node, attempts, pauses, asked = self._first_node(), 0, 0, 0.0
-        reported: APIError | UnreachableError | None = None
-        first_round = FirstRound(self.size)
+        first_round, failures = FirstRound(self.size), Failures(call, self.size)
         credits, paid = self._credits.get(), False
         while True:
             try:
@@ -140,7 +141,7 @@ class Cluster:
                     continue  # a private node has held the request, and is making progress
                 first_round.raise_if_hopeless(error)
                 attempts += 1
-                reported = _more_telling(call, reported, error)
+                reported = failures.report(error)
                 asked, wait = max(asked, retry_after(error)), 0.0
                 limited = is_limited_everywhere(error)
                 if not limited:
@@ -176,9 +177,11 @@ class Cluster:
             probe = Probe(silence / 2, lambda: self._is_alive(node, silence / 2))
         begun = False
         try:
-            request = call.request(url, api_key, timeout)
+            request = call.request(url, api_key, self._database, timeout)
             async with AsyncExitStack() as stack:
                 reply = await self._begin(stack, request, probe, call.stream)
+                if not self._database and not self.local:
+                    self._database = database_of(reply)
                 self.seen.note(current, call.method, reply)
                 if reply.status // 100 != 2:
                     await self._raise_refusal(node, call, reply)
@@ -243,7 +246,7 @@ class Cluster:
         self, wait: float, attempts: int, deadline: float, failure: APIError | UnreachableError
     ) -> None:
         """Wait for the next attempt, or raise the failure if there will be none."""
-        if attempts >= self._attempts or time.monotonic() + wait >= deadline:
+        if attempts >= self.attempts or time.monotonic() + wait >= deadline:
             failure.add_note(f"gave up after attempt {attempts}")
             raise failure from failure.__cause__
         if wait:
@@ -285,7 +288,7 @@ class Cluster:
         shares, hung = len(self._nodes) // 2 + 1, len(self._hung())
         if hung < shares:  # otherwise the network is at fault, not the nodes
             shares -= hung
-        if not call.idempotent or self._attempts == 1:
+        if not call.idempotent or self.attempts == 1:
             shares = 1
         upload = len(call.body or b"") / _SLOWEST_UPLOAD
         share = min(_LONGEST_SILENCE / shares + upload, left / shares)
@@ -401,14 +404,6 @@ async def place_of(_node: str, reply: Reply) -> Place:
 
 def _time_left(deadline: float) -> float:
     return max(deadline - time.monotonic(), 0.001)
-
-
-def _more_telling(
-    call: Call, earlier: APIError | UnreachableError | None, latest: APIError | UnreachableError
-) -> APIError | UnreachableError:
-    """The error to report. A node's refusal of a read says more than another node's silence."""
-    refused = call.method == "GET" and isinstance(earlier, APIError) and earlier.status == 503
-    return earlier if earlier and refused and isinstance(latest, UnreachableError) else latest
 
 
 def _had_no_effect(error: APIError | UnreachableError) -> bool:

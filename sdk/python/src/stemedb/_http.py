@@ -16,6 +16,7 @@ from ._parameters import REPEATED
 from .errors import APIError, StemeDBError
 
 CLUSTER_HEADER = "X-Stemedb-Cluster"
+DATABASE_HEADER = "X-Stemedb-Database"
 
 MAX_ANSWER_BYTES = 256 << 20
 
@@ -58,8 +59,16 @@ class Call:
         """Whether it may keep its connection for any length of time."""
         return self.slow or self.path == "/v1/watch"
 
-    def request(self, node: str, api_key: str, timeout: httpx2.Timeout) -> httpx2.Request:
-        """Build the request to one node."""
+    @property
+    def has_position(self) -> bool:
+        """Whether the caller has named a place in the log of one cluster."""
+        in_feed = self.path == "/v1/feed" and self.parameters.get("after") is not None
+        return in_feed or bool(self.parameters.get("cluster_id"))
+
+    def request(
+        self, node: str, api_key: str, database: str, timeout: httpx2.Timeout
+    ) -> httpx2.Request:
+        """Build the request to one node. If a database is given, any other one refuses it."""
         headers = dict(self.proof)
         if self.body is not None:
             headers["Content-Type"] = self.content_type
@@ -67,6 +76,8 @@ class Call:
             headers["X-API-Key"] = api_key
         if self.cluster:
             headers[CLUSTER_HEADER] = self.cluster
+        if database:
+            headers[DATABASE_HEADER] = database
         if self.scope:
             headers["X-Stemedb-Scope"] = quote(self.scope, safe="")
         if "opentelemetry.trace" in sys.modules:  # a program that has not imported it has no span

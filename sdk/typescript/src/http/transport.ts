@@ -7,6 +7,7 @@ import { solveWork, type Work } from "../signing/work.js";
 import { sleep } from "../sleep.js";
 import type { Schemas } from "../types.js";
 import { creditPauseMs, RetryCredits, wasServed } from "./credits.js";
+import { isOtherDatabase, OtherDatabases, OwnDatabase } from "./database.js";
 import { Deadline } from "./deadline.js";
 import { Endpoints } from "./endpoints.js";
 import { Exchange } from "./exchange.js";
@@ -80,6 +81,7 @@ export class Transport {
   readonly seen: Seen;
   readonly warnings: Warnings;
   readonly #credits: RetryCredits;
+  readonly #database: OwnDatabase;
   readonly #scope?: string;
   readonly #check?: Check;
   readonly #options: TransportOptions;
@@ -95,6 +97,7 @@ export class Transport {
     this.seen = view?.of.seen ?? new Seen();
     this.warnings = view?.of.warnings ?? new Warnings(options.onWarning);
     this.#credits = view ? view.of.#credits : new RetryCredits();
+    this.#database = view ? view.of.#database : new OwnDatabase();
     this.#scope = view?.scope;
     this.#check = view?.check;
     this.#options = options;
@@ -182,6 +185,7 @@ export class Transport {
     let tlsFailure: unknown;
     let answered = false;
     let paid = false; // whether the call has spent a credit
+    const others = new OtherDatabases(hasPosition(call), this.endpoints.urls.length);
     for (;;) {
       try {
         const answer = await this.#throughWindow(endpoint, call, progress, read);
@@ -197,7 +201,9 @@ export class Transport {
         if (refusal?.code === "building") continue; // a private node has held the request, and is making progress
         if (wasServed(error)) this.#credits.earn(paid);
         if (!isTransient(error) || (call.once && !hadNoEffect(error))) throw error;
-        if ((call.method ?? "GET") === "GET" && refusal?.status === 503) refusedRead = refusal;
+        const isRead = (call.method ?? "GET") === "GET";
+        if (isRead && refusal?.status === 503 && !isOtherDatabase(error)) refusedRead = refusal;
+        progress.lastFailure = others.report(error);
         call.onFailure?.(error);
         failures++;
 
@@ -205,7 +211,7 @@ export class Transport {
         if (refusal) answered = true;
         if (isTlsFailure(error)) tlsFailure = error;
         if (tlsFailure && !answered && failures === this.endpoints.urls.length) throw tlsFailure;
-        if (failures >= this.#attempts) throw refusedRead ?? error;
+        if (failures >= this.#attempts) throw refusedRead ?? progress.lastFailure;
 
         const limited = isLimitedEverywhere(error);
         askedMs = Math.max(askedMs, askedPauseMs(error));
@@ -267,18 +273,21 @@ export class Transport {
   async #exchange<T>(endpoint: string, call: Call, progress: Progress, read: Reader<T>): Promise<T> {
     const init = { method: call.method, body: call.body, headers: this.#headers(call, progress.work) };
     if (call.cluster) init.headers.set(CLUSTER_HEADER, call.cluster);
+    this.#database.addTo(init.headers);
     if (this.#scope && call.path !== "/v1/health") init.headers.set("X-Stemedb-Scope", encodeURIComponent(this.#scope));
     const probe = isSlow(call) ? this.#isAlive.bind(this, endpoint) : undefined;
     const exchange = new Exchange(endpoint, this.#patienceMs(call, progress.deadline), progress.signal, probe);
     const { current } = this.seen;
     try {
       const headers = await exchange.send(this.#fetch, call.path + queryString(call.query), init);
+      this.#database.note(headers);
       const answer = await read(exchange, headers, progress.deadline);
       this.seen.note(current, call.method ?? "GET", headers);
       this.endpoints.answered(endpoint);
       return answer;
     } catch (error) {
       exchange.close();
+      if (error instanceof ApiError) this.#database.note(exchange.headers, error);
       const hung = exchange.hung || progress.signal.reason?.code === "deadline_exceeded";
       const timedOut = hung || progress.signal.reason?.name === "TimeoutError"; // as by AbortSignal.timeout()
       if (timedOut && needsRoom(call)) this.endpoints.window(endpoint).silent();
@@ -362,6 +371,12 @@ type Reader<T> = (exchange: Exchange, headers: Headers, deadline: Deadline) => P
 function isSlow({ method = "GET", path, query = {} }: Call): boolean {
   if (path === "/v1/table") return "format" in query && query.format !== "ndjson"; // as lines, it sends one every second
   return ["GET /v1/export", "POST /v1/erasures"].includes(`${method.toUpperCase()} ${path}`);
+}
+
+/** Whether the caller has named a place in the log of one cluster. */
+function hasPosition({ path, query }: Call): boolean {
+  const { after, cluster_id }: { after?: unknown; cluster_id?: unknown } = query ?? {};
+  return path === "/v1/watch" || (path === "/v1/feed" && after !== undefined) || Boolean(cluster_id);
 }
 
 async function headersOnly(exchange: Exchange, headers: Headers): Promise<Headers> {

@@ -94,6 +94,7 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
     } catch (error) {
       const failure = error instanceof StemeDBError && error.code === "deadline_exceeded" ? error.cause : error;
       if (failure === error && !isTransient(error)) throw error;
+      if (failure instanceof ApiError && failure.code === "history_mismatch") throw failure; // the database was replaced
       if (!connected && isTlsFailure(error)) throw error;
       reason = error;
       if (failure instanceof ApiError) {

@@ -6,6 +6,7 @@ import type { Socket } from "node:net";
 import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { StemeDBError } from "../errors.js";
+import { DATABASE_HEADER } from "../http/database.js";
 import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
 import { chooseKey, keyOfEnvironment } from "./folder-key.js";
@@ -130,6 +131,7 @@ export class PrivateNode {
     this.#erased ||= path.startsWith("/v1/forget/prepare") && String(init?.body).includes('"erase":true');
     const headers = new Headers(init?.headers);
     if (!headers.has("X-API-Key")) headers.set("X-API-Key", access.api_key);
+    headers.delete(DATABASE_HEADER); // the client follows the folder, whichever database that holds
     return (this.#fetch ?? fetch)(access.url + path, { ...init, headers });
   };
 
