@@ -6,6 +6,9 @@
 // for each line of JSON. Those for Python and TypeScript are processes whose clocks are some seconds fast
 // or slow, and each history is written by two drivers with the same signing key.
 //
+// The same drivers show that running clients stay with their database beside a node of another one, directly and
+// through HAProxy, and that they carry on after restores.
+//
 // A plain `go test` uses only the Go SDK, and few histories. `make test-sdk-writers` uses all three.
 // The package has no code of its own.
 package writers

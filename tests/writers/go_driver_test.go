@@ -28,7 +28,7 @@ func goDriver(t *testing.T) driver {
 		known, found := clients.LoadOrStore(c.URL, new(goClient))
 		db := known.(*goClient)
 		if !found {
-			db.Client, err = client.New([]string{c.URL}, client.WithLogger(slog.New(slog.NewTextHandler(&db.log, nil))))
+			db.Client, err = client.New(strings.Split(c.URL, ","), client.WithLogger(slog.New(slog.NewTextHandler(&db.log, nil))))
 			if err != nil {
 				return reply{}, err
 			}
