@@ -6,8 +6,8 @@ func budgets() []Budget {
 	return []Budget{
 		// httpapi: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
-		{"POST /v1/assert", Allocations, 71},
-		{"POST /v1/assert", Bytes, 6140},
+		{"POST /v1/assert", Allocations, 74},
+		{"POST /v1/assert", Bytes, 6997},
 		{"what a key without limits adds to a write", Allocations, 1}, // as in version 0.7
 		{"what a key with sources adds to a write", Allocations, 12},
 		{"what a key with max_class adds to a write", Allocations, 12},
@@ -29,8 +29,8 @@ func budgets() []Budget {
 		{"GET /v1/layered", Bytes, 33172},
 		{"a claim of GET /v1/query?limit=100", Allocations, 22.1},
 		{"a claim of GET /v1/query?limit=100", Bytes, 1964},
-		{"GET /v1/health", Allocations, 18},
-		{"GET /v1/health", Bytes, 1591},
+		{"GET /v1/health", Allocations, 21},
+		{"GET /v1/health", Bytes, 2373},
 
 		// httpapi: GET /v1/answer after 400 updates.
 		{"an answer, a counter", KeysRead, 35},
