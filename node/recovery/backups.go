@@ -45,7 +45,7 @@ func (r *RestoreRequest) findBackups(ctx context.Context) (*backups, error) {
 		return nil, err
 	}
 	b := &backups{chosen: name}
-	b.plan, err = backup.Plan(ctx, store, name, r.Target)
+	b.plan, err = r.plan(ctx, store, name)
 	if err != nil {
 		return nil, err
 	}

@@ -38,6 +38,8 @@
 //     (TestDataThatCannotBeSetAsideStaysAsItWas).
 //   - After each backup that was applied to its end, the state is the one that the manifest
 //     describes (TestRestoreToAPointChecksEachBackupAgainstItsManifest).
+//   - A restore to a time leaves out no command whose own time is earlier, and takes none whose time is later. Where
+//     a wrong clock rules that out, it is refused (restore_time.go).
 //   - A state is continued only by a log of the same history
 //     (node.TestAStateIsNotContinuedByAnotherHistory).
 //   - The new cluster has a new id, so that nodes of the old one cannot mix with it. A recovered

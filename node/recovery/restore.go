@@ -93,7 +93,7 @@ type Restored struct {
 // recognised, never served, and can be repeated. One that has come to its end and is
 // repeated before the node was started changes nothing.
 //
-// Errors: datadir.ErrInUse, ErrNotEmpty, ErrDoubtfulErasures, ErrDoubtfulAPIKeys, and those of backup.Plan and
+// Errors: datadir.ErrInUse, ErrNotEmpty, ErrDoubtfulErasures, ErrDoubtfulAPIKeys, ErrDoubtfulTime, and those of backup.Plan and
 // backup.Verify.
 func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, err error) {
 	if out.Address, err = cfg.soleAddress("restore"); err != nil {
