@@ -23,6 +23,27 @@ func (c *Client) ImportDiff(ctx context.Context, q Query, id assertion.Hash) (*v
 	return get[v1.DiffResponse](ctx, c, "/v1/diff", v)
 }
 
+// DiffState is one of the two states that DiffStates compares.
+type DiffState struct {
+	// Index is its last log index. If that is 0, it is what was known At that time.
+	Index uint64
+	// At is the time at which its answers are read, in unix seconds.
+	At uint64
+}
+
+// DiffStates is like Diff along known_at, but can choose states by their log index. That also works while the log's
+// time is ahead of the clock. The later state can have an Index only if the earlier one has.
+func (c *Client) DiffStates(ctx context.Context, q Query, from, to DiffState) (*v1.DiffResponse, error) {
+	v := c.diffValues(q, from.At)
+	v.Set("to", strconv.FormatUint(to.At, 10))
+	for name, index := range map[string]uint64{"from_index": from.Index, "to_index": to.Index} {
+		if index != 0 {
+			v.Set(name, strconv.FormatUint(index, 10))
+		}
+	}
+	return get[v1.DiffResponse](ctx, c, "/v1/diff", v)
+}
+
 // Timeline returns one page of the answers that q's question has had, newest first, in the Steps of a diff.
 // With q.KnownAt it ends at that time.
 func (c *Client) Timeline(ctx context.Context, q Query) (*v1.DiffResponse, error) {

@@ -59,6 +59,36 @@ func (v *View) PositionBefore(at uint64) (assertion.Position, error) {
 	return assertion.EndOf(last), nil
 }
 
+// LastCommitBy returns the commit time of the last record that was committed at or before a time, or 0.
+func (v *View) LastCommitBy(at uint64) (last uint64, _ error) {
+	for _, space := range []byte{spaceClaim, spaceEntry} {
+		committed, err := v.lastCommitIn(space, at)
+		if err != nil {
+			return 0, v.db.checkCorruption(err)
+		}
+		last = max(last, committed)
+	}
+	return last, nil
+}
+
+func (v *View) lastCommitIn(space byte, at uint64) (committed uint64, err error) {
+	first, err := v.firstUnknown(space, at)
+	if err != nil {
+		return 0, err
+	}
+
+	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{space}, UpperBound: key(space, first[:])})
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, it.Error(), it.Close()) }()
+
+	if it.Last() {
+		_, committed, err = committedAt(it)
+	}
+	return committed, err
+}
+
 // firstUnknownEntry is a sequence from which on the view knows no entry. In the present it is past all.
 func (v *View) firstUnknownEntry() (seq, error) {
 	if v.known == nil || *v.known == math.MaxUint64 {

@@ -120,7 +120,7 @@ func (c *peerClocks) ahead(id string, now time.Time) (ahead time.Duration, known
 // clusterClock compares the voters' clocks, and gives the time by which commands are dated.
 //
 // The log's time never goes back. One entry dated by a clock that is ahead would freeze it until real time has
-// caught up. Meanwhile no past state would become final, and proofs of work would look too old. Such an entry
+// caught up. Meanwhile recent states could not be read (clock_log_ahead.go), and proofs of work would look too old. Such an entry
 // cannot be corrected later, because all nodes, including older versions, must compute the same state from the
 // same log. So before its first command a leader checks its clock, and if that is far off it dates commands by
 // the cluster's time. It does not refuse them, since a wrong clock alone must not cost the quorum.
@@ -139,6 +139,9 @@ type clusterClock struct {
 
 	// Its own state.
 	clocks peerClocks
+	// logAheadSince is when this node found the log's time to be ahead of the clock, in unix seconds, or 0 while it is not.
+	logAheadSince atomic.Uint64
+	toldLogAhead  atomic.Bool
 }
 
 // judgeClock judges this node's clock, which says now.
@@ -174,13 +177,19 @@ func (c *clusterClock) clockUnknown() bool {
 	return unknown
 }
 
-// unixNow is the clock of commands: whole unix seconds.
+// unixNow is the clock of commands: whole unix seconds. It is never raised to the log's time, because a restore to a
+// time goes by it.
 func (c *clusterClock) unixNow() uint64 { return uint64(max(c.commonTime().Unix(), 0)) }
 
 // commonTime is the time by which the log is written and read: that of this node's
 // clock, or of the cluster if that is far from it.
 func (c *clusterClock) commonTime() time.Time {
 	c.checkClocksOnce()
+	return c.correctedNow()
+}
+
+// correctedNow is commonTime by what is known of the other clocks. It never waits.
+func (c *clusterClock) correctedNow() time.Time {
 	now := c.cfg.Now()
 	if v := c.judgeClock(now); v.far() {
 		return now.Add(-v.ahead)

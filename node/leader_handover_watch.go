@@ -30,6 +30,7 @@ type handoverWatch struct {
 	clock interface {
 		clockOf(id string) (ahead time.Duration, known bool)
 		compareClocks() clockVerdict
+		watchLogTime()
 	}
 	handover interface {
 		bestSuccessor() (successor raft.Server, found bool)
@@ -47,6 +48,7 @@ func (w *handoverWatch) watchClock() {
 	var yielded time.Time
 	for range timing.NowAndTicks(w.ctx, clockInterval) {
 		v := w.clock.compareClocks()
+		w.clock.watchLogTime()
 		if v.far() && v.majority && w.consensus.leads() && time.Since(yielded) >= yieldPause {
 			w.yieldToRightClock()
 			yielded = time.Now()

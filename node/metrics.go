@@ -142,6 +142,8 @@ type collector struct {
 	divergence interface{ err() error }
 	clock      interface {
 		judgeClock(now time.Time) clockVerdict
+		committedAt() uint64
+		logAhead(logTime uint64) (seconds, soundUntil uint64)
 	}
 	space  interface{ refusesForSpace() error }
 	purger interface{ purgeReport() *transport.PurgeReport }
@@ -158,7 +160,7 @@ type collector struct {
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descInfo, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
-		descClockAhead, descClockFar, descPurgePending, descPurgeBlocked, descExpiryLag, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing,
+		descClockAhead, descClockFar, descLogAhead, descPurgePending, descPurgeBlocked, descExpiryLag, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing,
 		descBackupCurrent, descBackupNewest, descBackupFailing} {
 		ch <- d
 	}
@@ -289,10 +291,15 @@ var (
 		"By how much this node's clock is ahead of the cluster's time, the median of the voters' clocks; negative if it is behind.", nil, nil)
 	descClockFar = prometheus.NewDesc("stemedb_clock_far",
 		"1 while this node's clock is more than 10 s from the cluster's time, else 0. It then leads only if no other voter can.", nil, nil)
+	descLogAhead = prometheus.NewDesc("stemedb_clock_log_ahead_seconds",
+		"By how much the log's time is ahead of the cluster's time, or 0. Above 10, reads by recent commit times are refused.", nil, nil)
 )
 
 func (c *collector) collectClock(ch chan<- prometheus.Metric) {
 	v := c.clock.judgeClock(c.cfg.Now())
 	ch <- prometheus.MustNewConstMetric(descClockAhead, prometheus.GaugeValue, v.ahead.Seconds())
 	ch <- prometheus.MustNewConstMetric(descClockFar, prometheus.GaugeValue, indicator(v.far()))
+
+	seconds, _ := c.clock.logAhead(c.clock.committedAt())
+	ch <- prometheus.MustNewConstMetric(descLogAhead, prometheus.GaugeValue, float64(seconds))
 }

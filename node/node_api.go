@@ -48,8 +48,8 @@ func (n *Node) Behind() error { return n.lag.behind() }
 // ErrRecovering if a Local one may be older than what this node has served, or if it has
 // less than it promised or data of a cluster version below the floor,
 // ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
-// index was not applied in time, ErrNotInLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrRemoved,
-// ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.
+// index was not applied in time, ErrNotInLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrLogAhead,
+// ErrRemoved, ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.
 func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
 	return n.reader.Read(ctx, c)
 }

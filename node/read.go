@@ -59,6 +59,7 @@ type reader struct {
 	clock interface {
 		commonTime() time.Time
 		unixNow() uint64
+		checkCommitTime(view *index.View, at uint64) error
 	}
 }
 
@@ -130,6 +131,11 @@ func (r *reader) readAt(ctx context.Context, c cluster.Consistency) (*index.View
 	}
 	if err := view.Gaps().Check(c.MinIndex, c.After); err != nil {
 		return nil, errors.Join(err, view.Close())
+	}
+	if c.Since != 0 {
+		if err := r.clock.checkCommitTime(view, c.Since); err != nil {
+			return nil, errors.Join(err, view.Close())
+		}
 	}
 	if c.KnownAt == nil {
 		return view, nil
@@ -251,8 +257,14 @@ const maxAhead = 2
 // may still be committed at that very second; if the log stands still, an entry
 // that only says what time it is moves it on.
 func (r *reader) readKnown(ctx context.Context, view *index.View, at uint64) (*index.View, error) {
-	ticked := false
-	for view.Applied().CommittedAt <= at {
+	for ticked := false; ; ticked = true {
+		if err := r.clock.checkCommitTime(view, at); err != nil {
+			return nil, errors.Join(err, view.Close())
+		}
+		if view.Applied().CommittedAt > at {
+			break
+		}
+
 		closed := view.Close()
 		if closed != nil {
 			return nil, closed
@@ -263,7 +275,6 @@ func (r *reader) readKnown(ctx context.Context, view *index.View, at uint64) (*i
 		if err := r.waitForSecond(ctx, at, ticked); err != nil {
 			return nil, err
 		}
-		ticked = true
 		result, err := r.writer.Write(ctx, cluster.Caller{}, &assertion.Clock{})
 		if err != nil {
 			return nil, err

@@ -89,7 +89,7 @@ func endSpan(span trace.Span, err error) {
 func errorClass(err error) string {
 	// The unknown outcome first: it may wrap one of the others.
 	for _, known := range []error{
-		cluster.ErrOutcomeUnknown, cluster.ErrRemoved, cluster.ErrDiverged, cluster.ErrDisk, cluster.ErrDiskSpace, cluster.ErrStopping, cluster.ErrOverloaded, cluster.ErrTooStale, cluster.ErrMinIndex, cluster.ErrFutureState, cluster.ErrNoLeader, cluster.ErrFailed,
+		cluster.ErrOutcomeUnknown, cluster.ErrRemoved, cluster.ErrDiverged, cluster.ErrDisk, cluster.ErrDiskSpace, cluster.ErrStopping, cluster.ErrOverloaded, cluster.ErrTooStale, cluster.ErrMinIndex, cluster.ErrFutureState, cluster.ErrLogAhead, cluster.ErrNoLeader, cluster.ErrFailed,
 		context.DeadlineExceeded, context.Canceled,
 	} {
 		if errors.Is(err, known) {

@@ -185,14 +185,19 @@ func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) (
 	return read(r)
 }
 
-// WithPast calls read with a Reader of the state at a log index. It reads at the same time as r, so that no answer
-// changes with age.
-func (r Reader) WithPast(index uint64, read func(Reader) error) error {
+// AtIndex returns a Reader of the state at a log index, whose Whole is to be closed before the view of r. It reads at
+// the same time as r, so that no answer changes with age.
+func (r Reader) AtIndex(index uint64) Reader {
 	r.KnownAt = new(r.View.Applied().CommittedAt)
-	past := r.Whole.Past(*r.KnownAt, index).(View)
+	return r.On(r.Whole.Past(*r.KnownAt, index).(View))
+}
 
-	err := read(r.On(past))
-	return errors.Join(err, past.Close())
+// WithPast calls read with the Reader of AtIndex.
+func (r Reader) WithPast(index uint64, read func(Reader) error) error {
+	past := r.AtIndex(index)
+
+	err := read(past)
+	return errors.Join(err, past.Whole.Close())
 }
 
 // Within returns a Reader whose context ends after some time; 0 is no limit.

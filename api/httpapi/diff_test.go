@@ -118,3 +118,26 @@ func TestImpactReadsAllNames(t *testing.T) {
 		t.Errorf("one entity: %+v", got.Questions)
 	}
 }
+
+func TestDiffTakesLogIndexes(t *testing.T) {
+	f := newFixture(t)
+	for value := range 3 {
+		f.put(restated(float64(value), now-100+uint64(value)))
+	}
+	last := f.store.Entries
+
+	diff := f.diff(fmt.Sprintf("from=%d&to=%d&from_index=%d&to_index=%d", now, now-1, last-2, last-1))
+	if len(diff.Questions) != 1 || objects(diff.Questions[0].Added) != "1 " {
+		t.Errorf("%+v", diff)
+	}
+
+	for query, code := range map[string]string{
+		"to_index=2":              v1.CodeMissingParameter,
+		"from_index=0":            v1.CodeInvalidParameter,
+		"from_index=3&to_index=2": v1.CodeInvalidParameter,
+		"from_index=2&axis=as_of": v1.CodeInvalidParameter,
+		"from_index=2&steps=true": v1.CodeInvalidParameter,
+	} {
+		refused(t, f.get("/v1/diff?from=1&"+question+"&"+query), http.StatusBadRequest, code)
+	}
+}

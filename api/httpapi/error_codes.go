@@ -100,6 +100,7 @@ func problemKinds() []problemKind {
 		{v1.CodeMissingParameter, bad, "A query parameter is missing", 0},
 		{v1.CodeUnknownLens, bad, "There is no such lens", 0},
 		{v1.CodeBadCursor, bad, "The cursor is not one of this query", 0},
+		{v1.CodeLogAhead, conflict, "The log's time is ahead of the clock, so what was known at that time cannot be told", 0},
 		{v1.CodeHistoryMismatch, conflict, "The position is from another cluster, or from before a restore", 0},
 		{v1.CodeHistoryExpired, http.StatusGone, "The history of the question at that time has expired", 0},
 		{v1.CodeAssertionNotFound, notFound, "The claim does not exist", 0},

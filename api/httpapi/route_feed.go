@@ -1,7 +1,7 @@
 package httpapi
 
 import (
-	"errors"
+	"math"
 	"net/http"
 	"slices"
 
@@ -59,6 +59,8 @@ func (q *queryString) position(text string) assertion.Position {
 	return p
 }
 
+const logIndexSchema = `{"type":"integer","minimum":1}`
+
 func diffRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/diff", access: auth.Read, scope: subjectOrAll, handler: (*Server).diff, endpoint: "diff",
@@ -69,6 +71,9 @@ func diffRoute() route {
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default all."},
 			{in: inQuery, name: "from", schema: `{"type":"string"}`, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date or a month, which means its start in UTC. It is required, unless `import` or `steps` is given."},
 			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: endForms + " With `axis=as_of`, a later day is kept. By default now."},
+			{in: inQuery, name: "from_index", schema: logIndexSchema,
+				description: "A log index that chooses the earlier state, along known_at. `from` then only says at what time its answers are read."},
+			{in: inQuery, name: "to_index", schema: logIndexSchema, description: "Likewise for the later state and `to`. It needs `from_index`."},
 			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
 				description: "known_at compares what was known, as_of what was claimed by then, as known now."},
 			{in: inQuery, name: "import", schema: hashSchema,
@@ -80,7 +85,7 @@ func diffRoute() route {
 			lensParamDoc(), cursorParam(),
 		}, filterParams(), askParams()[:3], listParams(), consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "DiffResponse"}},
-		codes:   append(readCodes(), v1.CodeUnknownLens, v1.CodeBadCursor, v1.CodeNotFound),
+		codes:   append(readCodes(), v1.CodeUnknownLens, v1.CodeBadCursor, v1.CodeNotFound, v1.CodeLogAhead),
 	}
 }
 
@@ -90,6 +95,7 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 		q.refuse(cluster.ErrBadCursor)
 	}
 	d.Limit, d.OnlyChanged = q.limit(), q.flag("changed", false)
+	d.FromIndex, d.ToIndex = diffIndexes(q)
 	d.Import = q.hash("import")
 	if d.Import != nil {
 		if q.Has("from") || q.Has("to") || q.Has("axis") && q.Get("axis") != changes.AxisKnown { // generated clients send the default
@@ -99,6 +105,7 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 	}
 	d.From = q.start("from")
 	d.To, d.ToPresent = diffEnd(q, d.From, now)
+	d.ToPresent = d.ToPresent && d.ToIndex == 0
 	if q.Get("axis") == changes.AxisAsOf {
 		if from := q.span("from"); from != nil {
 			d.From = from.Before()
@@ -108,7 +115,7 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 		}
 		d.Ahead = d.To > now
 	}
-	if d.From > d.To {
+	if d.From > d.To && d.FromIndex == 0 {
 		q.refuse(fault.Invalid("from", "later than to", "exchange them"))
 	}
 	if q.Has("axis") {
@@ -120,6 +127,20 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 	return d
 }
 
+// diffIndexes reads the log indexes that choose the states of a diff, which are 0 if times do.
+func diffIndexes(q *queryString) (from, to uint64) {
+	from, to = uint64(q.number("from_index", 0, 1, math.MaxInt)), uint64(q.number("to_index", 0, 1, math.MaxInt))
+	switch {
+	case from == 0 && to != 0:
+		q.refuse(missing("from_index", "to_index needs from_index"))
+	case from != 0 && (q.Has("import") || q.Get("axis") == changes.AxisAsOf || q.flag("steps", false)):
+		q.refuse(fault.Invalid("from_index", "it goes neither with import, nor with axis=as_of, nor with steps", "leave it out"))
+	case to != 0 && from > to:
+		q.refuse(fault.Invalid("from_index", "higher than to_index", "exchange them"))
+	}
+	return from, to
+}
+
 func parseSteps(q *queryString, now uint64) changes.StepsRequest {
 	req := changes.StepsRequest{After: cursor(q, changes.ParseStepsCursor)}
 	req.Ask, req.Lens, req.Limit = q.askOf(q.selection()), q.lens(), q.limit()
@@ -129,6 +150,8 @@ func parseSteps(q *queryString, now uint64) changes.StepsRequest {
 	if q.Has("import") || q.Has("axis") && q.Get("axis") != changes.AxisKnown {
 		q.refuse(fault.Invalid("steps", "a timeline goes by when things were stored", "leave out import and axis"))
 	}
+
+	diffIndexes(q) // which refuses them
 
 	if q.Has("from") {
 		req.From = q.start("from")
@@ -155,16 +178,17 @@ func (s *Server) steps(c *call) error {
 	}
 
 	request.TimeLimit = c.workLimit()
-	if !request.ToPresent {
+	param := "from"
+	if request.ToPresent {
+		options.Consistency.Since = request.From
+	} else {
+		param = "to"
 		options.Consistency.KnownAt = &request.To // waits until that second is over, and refuses the future
 	}
 
 	result, err := query.Run(c.waitContext(), s.engine, options, changes.Steps, request)
-	if errors.Is(err, cluster.ErrFutureState) {
-		return fault.InField("to", err)
-	}
 	if err != nil {
-		return err
+		return changes.InTimeField(param, err)
 	}
 	return answerRead(c, options, result)
 }

@@ -194,6 +194,9 @@ func (r *route) refusals() (codes []string) {
 	if r.knows("as_of") && r.knows("subject") {
 		codes = append(codes, v1.CodeHistoryExpired)
 	}
+	if r.knows("known_at") {
+		codes = append(codes, v1.CodeLogAhead)
+	}
 	if r.knows("decay") { // it is parsed like the field of a predicate's description, and fails with the same code
 		codes = append(codes, assertion.CodeInvalidField)
 	}

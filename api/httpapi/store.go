@@ -20,7 +20,7 @@ type Store interface {
 	ingest.Store
 	// Read returns a view of the state that satisfies c; the caller closes it.
 	//
-	// Errors: ErrNoLeader, ErrOverloaded, ErrTooStale, ErrMinIndex, ErrNotInLog, ErrFutureState,
+	// Errors: ErrNoLeader, ErrOverloaded, ErrTooStale, ErrMinIndex, ErrNotInLog, ErrFutureState, ErrLogAhead,
 	// ErrStopping, ErrRecovering, ErrDisk, ErrFailed.
 	Read(ctx context.Context, c cluster.Consistency) (View, error)
 	// ReadAccess is a Local read of what decides who may make a request. Unlike Read, it works on a node

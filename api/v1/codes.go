@@ -15,6 +15,8 @@ const (
 	CodeMissingParameter = "missing_parameter"
 	CodeUnknownLens      = "unknown_lens"
 	CodeBadCursor        = "bad_cursor"
+	// CodeLogAhead: the log's time is ahead of the clock, so it does not tell what was known at a recent time.
+	CodeLogAhead = "log_ahead"
 	// CodeHistoryMismatch: a position or log index is from another cluster, or from
 	// before a restore.
 	CodeHistoryMismatch = "history_mismatch"

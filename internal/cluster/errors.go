@@ -58,6 +58,8 @@ var (
 	ErrNotInLog = errors.New("the log index is from another cluster, or from before a restore")
 	// ErrFutureState means that the read asks for a state that lies ahead.
 	ErrFutureState = errors.New("that state lies in the future")
+	// ErrLogAhead means that the read goes by a commit time that a wrong clock has made meaningless.
+	ErrLogAhead = errors.New("the log's time is ahead of the clock")
 	// ErrNotFound means that what is asked for is not there.
 	ErrNotFound = errors.New("not found")
 	// ErrErased means that an administrator has erased it. It is an ErrNotFound.

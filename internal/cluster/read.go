@@ -41,6 +41,8 @@ type Consistency struct {
 	// KnownAt, if not nil, asks for the state as it was committed at that time,
 	// unix seconds. It never changes later, whatever Level.
 	KnownAt *uint64
+	// Since, if not 0, is the commit time after which the read looks for changes. It is refused with ErrLogAhead as KnownAt is.
+	Since uint64
 	// Receipt asks for a state that lists the key with which the node will sign the answer.
 	Receipt bool
 }

@@ -46,6 +46,7 @@ var clusterFaults = []clusterFault{
 	{cluster.ErrMinIndex, v1.CodeMinIndexNotReached, "ask again, or ask another node; check that min_index came from this cluster", ""},
 	{cluster.ErrNotInLog, v1.CodeHistoryMismatch, StartAnew, ""},
 	{cluster.ErrFutureState, v1.CodeInvalidParameter, "give a time that has passed at every node", "known_at"},
+	{cluster.ErrLogAhead, v1.CodeLogAhead, "ask about that commit's time or an earlier one, or about the present; docs/runbooks/clock.md says what ends this", "known_at"},
 	{cluster.ErrErased, v1.CodeErased, "it cannot be brought back; remove your own copies of it", ""},
 	{cluster.ErrNotFound, v1.CodeAssertionNotFound, "check the hash; a claim just written is found with min_index", ""},
 	{cluster.ErrBadCursor, v1.CodeBadCursor, "repeat the query without cursor, with the same filters on every page", "cursor"},

@@ -11,7 +11,6 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/load/demand"
 	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/lens"
@@ -40,6 +39,9 @@ type DiffRequest struct {
 	query.Ask
 	Lens     lens.Lens
 	From, To uint64
+	// FromIndex and ToIndex, if not 0, choose a state along AxisKnown by a log index. From or To then only says at
+	// what time its answers are read.
+	FromIndex, ToIndex uint64
 	// Import, if not nil, takes the place of both times: the diff has what that import changed, along AxisKnown.
 	Import *assertion.Hash
 	// ToPresent says that To is the current second, which the read then need not wait out.
@@ -79,31 +81,21 @@ func Diff(ctx context.Context, e *query.Engine, o query.Options, d DiffRequest) 
 		err = d.withImport(ctx, e, o, compare)
 		return out, err
 	}
-	open := func(param string, at uint64, past bool) (query.Reader, error) {
-		o := o
-		o.At = at
-		if past {
-			o.Consistency.KnownAt = &at
-		}
-		r, err := e.Reader(ctx, o)
-		if errors.Is(err, cluster.ErrFutureState) {
-			err = fault.InField(param, err)
-		}
-		return r, err
-	}
-	after, err := open("to", d.To, d.Axis == AxisKnown && !d.ToPresent)
+	after, closeAfter, err := diffState{param: "to", at: d.To, index: d.ToIndex, past: d.Axis == AxisKnown && !d.ToPresent}.open(ctx, e, o)
 	if err != nil {
 		return out, err
 	}
-	defer func() { err = errors.Join(err, after.View.Close()) }()
+	defer func() { err = errors.Join(err, closeAfter()) }()
 	before := after
 	before.At = d.From
 	if d.Axis == AxisKnown {
 		demand.Waive(ctx, demand.Truth) // a model that is learnt now would change only the later answers
-		if before, err = open("from", d.From, true); err != nil {
+		var closeBefore func() error
+		before, closeBefore, err = diffState{param: "from", at: d.From, index: d.FromIndex, past: true}.open(ctx, e, o)
+		if err != nil {
 			return out, err
 		}
-		defer func() { err = errors.Join(err, before.View.Close()) }()
+		defer func() { err = errors.Join(err, closeBefore()) }()
 	}
 	if !d.Paged() {
 		err = compare(before, after)

@@ -22,6 +22,7 @@ type listKey struct {
 	decay                               assertion.Decay
 	decays                              bool
 	from, to, known                     uint64
+	fromIndex, toIndex                  uint64
 	// purged rises with every erasure, which changes past states too.
 	purged uint64
 	// imported is the id of an import, and first and last are the log indexes between which it took effect.
@@ -37,7 +38,7 @@ func (d *DiffRequest) listKey(after query.Reader) (listKey, error) {
 		return listKey{}, err
 	}
 	key := listKey{cluster: after.View.ClusterID(), scope: after.Scope, filter: string(filter), axis: d.Axis, chunk: d.Cursor.chunk,
-		aliases: d.Aliases, ahead: d.Ahead, from: d.From, to: d.To, known: query.Until(after.KnownAt)}
+		aliases: d.Aliases, ahead: d.Ahead, from: d.From, to: d.To, fromIndex: d.FromIndex, toIndex: d.ToIndex, known: query.Until(after.KnownAt)}
 	if d.Decay != nil {
 		key.decay, key.decays = *d.Decay, true
 	}

@@ -27,7 +27,7 @@ func (t *chunk) addPeriods() (err error) {
 		}
 	}
 
-	next, later, err := t.View.WalkPeriods(d.From, d.To, d.showsHidden(), after, t.Engine.Limits.ChunkSize, func(c *assertion.Claim) error {
+	next, later, err := t.View.WalkPeriods(min(d.From, d.To), max(d.From, d.To), d.showsHidden(), after, t.Engine.Limits.ChunkSize, func(c *assertion.Claim) error {
 		if !c.Review.Hides() || d.Filter.Quarantined {
 			t.add(c.Subject, c.Predicate)
 		}

@@ -275,6 +275,13 @@ func (t *chunk) seek(start string, since uint64) (err error) {
 	if span := t.diff.span; span != nil {
 		t.at = assertion.EndOf(span.First.Index - 1)
 	}
+	if t.diff.FromIndex != 0 {
+		published, err := t.View.PublishedThroughAt(t.diff.FromIndex)
+		if err != nil {
+			return err
+		}
+		t.at = assertion.EndOf(published)
+	}
 	if t.diff.Axis == AxisKnown { // along as_of, editions follow each other by date and not in the order of the log
 		t.Renews, t.Since, t.ChunkSize = Renewing(t.Engine, t.diff.Decay), t.at.Index, t.Engine.Limits.ChunkSize
 	}
@@ -344,8 +351,11 @@ func (t *chunk) afterEvent() (next string, stop bool) {
 
 // isPastEnd reports whether an event comes after the later state.
 func (t *chunk) isPastEnd(e *assertion.Event) bool {
-	span := t.diff.span
-	return t.KnownAt != nil && e.Commit.At > *t.KnownAt || span != nil && e.Commit.Index > span.Last.Index
+	last := t.diff.ToIndex
+	if span := t.diff.span; span != nil {
+		last = span.Last.Index
+	}
+	return t.KnownAt != nil && e.Commit.At > *t.KnownAt || last != 0 && e.Commit.Index > last
 }
 
 // follows reports whether an event between the two states is one whose questions are compared.
@@ -357,4 +367,6 @@ func (d *DiffRequest) follows(e *assertion.Event) bool {
 }
 
 // beginsEmpty reports whether the diff begins before all writes. It then meets every question without following aliases.
-func (d *DiffRequest) beginsEmpty() bool { return d.From == 0 && d.Axis == AxisKnown }
+func (d *DiffRequest) beginsEmpty() bool {
+	return d.From == 0 && d.FromIndex == 0 && d.Axis == AxisKnown
+}

@@ -72,6 +72,7 @@ var constants = map[string]string{
 	"stemedb_disk_writes_refused":        "there is space",
 	"stemedb_disk_min_free_bytes":        "a setting",
 	"stemedb_memory_limit_bytes":         "a setting",
+	"stemedb_clock_log_ahead_seconds":    "the nodes have one clock; the tests of node move it",
 	"stemedb_clock_far":                  "the nodes have one clock; the tests of node move it",
 	"stemedb_disk_unavailable":           "the disk is well",
 	"stemedb_disk_troubles_total":        "the disk is well",

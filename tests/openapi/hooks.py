@@ -20,6 +20,8 @@ ONLY_WHEN_VARIED = {
     "since",
     "until",
     "source",
+    "from_index",
+    "to_index",
     "import",
     "imports",
     "agent_name",
@@ -42,10 +44,10 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter person",
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_\w+)",
-    r"invalid_parameter (imports?|imported|steps|unchanged_since|agent_name)",
+    r"invalid_parameter (imports?|imported|from_index|steps|unchanged_since|agent_name)",
     r"invalid_field (erasures|messages|texts|update|overrule|replaces)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",
-    r"missing_parameter (after|after_index|prefer)",
+    r"missing_parameter (after|after_index|from_index|prefer)",
     r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
     r"invalid_field (decisions\[\d+\]\.)?(basis|also|value)",
     # Stored data: a prefix that does not end in / must be the scope of an API key.

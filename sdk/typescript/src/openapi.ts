@@ -9438,6 +9438,10 @@ export interface operations {
                  * @example 2026-02-01T00:00:00Z
                  */
                 to?: string;
+                /** @description A log index that chooses the earlier state, along known_at. `from` then only says at what time its answers are read. */
+                from_index?: number;
+                /** @description Likewise for the later state and `to`. It needs `from_index`. */
+                to_index?: number;
                 /**
                  * @description known_at compares what was known, as_of what was claimed by then, as known now.
                  * @example known_at
