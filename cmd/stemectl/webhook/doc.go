@@ -9,6 +9,8 @@
 // It does the same for every second in which the period of a claim begins or ends (periods.go). It finds those by
 // reading the selected claims when it starts, so its state file holds neither names nor values.
 //
+// While the log's time is ahead of the clock, it goes by log indexes instead of seconds (by_index.go).
+//
 // An erasure changes the past too, so the relay posts the answers beside which its event lists a claim (erasure.go).
 //
 // For a copy, it also posts changes within a tolerance, the hashes of the claims that each answer quotes, and erasures.

@@ -5,6 +5,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
 // postErasure tells a copy what to delete, posts the answers that are left, and moves past the event.
@@ -16,7 +17,11 @@ func (r *Relay) postErasure(ctx context.Context, e *v1.Event) error {
 		}
 	}
 
-	questions, err := r.periods.questionsOf(ctx, e.Erasure.Beside, e.CommittedAt)
+	knownAt := &e.CommittedAt
+	if r.state.Index != 0 {
+		knownAt = nil
+	}
+	questions, err := r.periods.questionsOf(ctx, e.Erasure.Beside, knownAt)
 	if err != nil {
 		return err
 	}
@@ -35,7 +40,12 @@ func (r *Relay) postErasure(ctx context.Context, e *v1.Event) error {
 func (r *Relay) postRemainingAnswer(ctx context.Context, e *v1.Event, question assertion.Question) error {
 	q := r.Query
 	q.Subject, q.Predicate = question.Subject, question.Predicate
-	diff, err := r.Cluster.Diff(ctx, q, 1, e.CommittedAt, false)
+	empty, now := client.DiffState{At: 1}, client.DiffState{At: e.CommittedAt}
+	if r.state.Index != 0 {
+		empty.Index = 1
+		now = client.DiffState{Index: r.state.Index, At: r.state.Through}
+	}
+	diff, err := r.Cluster.DiffStates(ctx, q, empty, now)
 	if err != nil {
 		return err
 	}
@@ -46,7 +56,7 @@ func (r *Relay) postRemainingAnswer(ctx context.Context, e *v1.Event, question a
 		d = &diff.Questions[0]
 	}
 
-	change := r.changeOf(diff, d, e.CommittedAt)
+	change := r.changeOf(diff, d, now.At)
 	change.Position, change.AfterErasure = e.Position, e.Erasure.ID
 	change.Text = oneLine(d, assertion.ErasedText)
 	return r.deliver(ctx, change)

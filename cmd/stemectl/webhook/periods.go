@@ -158,9 +158,14 @@ func (p *periods) addClaim(claim *v1.Assertion) {
 		return
 	}
 
+	over := p.done
+	if claim.CommittedAt <= unixNow() { // a later commit time does not show that a period is over
+		over = max(over, claim.CommittedAt)
+	}
+
 	period := (&assertion.Assertion{SourceMetadata: claim.SourceMetadata}).Qualifiers()
 	for _, bound := range []*int64{period.From, period.Until} {
-		if bound == nil || *bound <= int64(max(p.done, claim.CommittedAt)) {
+		if bound == nil || *bound <= int64(over) {
 			continue
 		}
 		second := uint64(*bound)
@@ -185,12 +190,12 @@ func (p *periods) get(ctx context.Context, hash assertion.Hash) (*v1.Assertion, 
 
 // questions returns the selected questions on which a period begins or ends in a second.
 func (p *periods) questions(ctx context.Context, second uint64) ([]assertion.Question, error) {
-	return p.questionsOf(ctx, p.claims[second], second)
+	return p.questionsOf(ctx, p.claims[second], &second)
 }
 
 // questionsOf returns the selected questions among those of some claims. They are sorted, and have the names that
-// a diff of a second gives them.
-func (p *periods) questionsOf(ctx context.Context, claims []assertion.Hash, second uint64) ([]assertion.Question, error) {
+// a diff of a second gives them, or those of today if knownAt is nil.
+func (p *periods) questionsOf(ctx context.Context, claims []assertion.Hash, knownAt *uint64) ([]assertion.Question, error) {
 	found := map[assertion.Question]bool{}
 	predicates := map[string]string{}
 	for _, hash := range claims {
@@ -214,7 +219,7 @@ func (p *periods) questionsOf(ctx context.Context, claims []assertion.Hash, seco
 			continue
 		}
 
-		subject, err := p.shownSubject(ctx, claim.Subject, second)
+		subject, err := p.shownSubject(ctx, claim.Subject, knownAt)
 		if err != nil {
 			return nil, err
 		}
@@ -240,8 +245,8 @@ func (p *periods) subjectNames(ctx context.Context, subject string, knownAt *uin
 }
 
 // shownSubject returns the main name of a subject, or else the first that is selected. It is "" if none is.
-func (p *periods) shownSubject(ctx context.Context, subject string, second uint64) (string, error) {
-	names, err := p.subjectNames(ctx, subject, &second)
+func (p *periods) shownSubject(ctx context.Context, subject string, knownAt *uint64) (string, error) {
+	names, err := p.subjectNames(ctx, subject, knownAt)
 	if err != nil {
 		return "", err
 	}

@@ -25,11 +25,17 @@ type Change struct {
 	Claims []assertion.Hash `json:"claims,omitempty"`
 	// AfterErasure is the id of the erasure that has left this answer, which may be the same as before.
 	AfterErasure string `json:"after_erasure,omitempty"`
+
+	// stepIndex tells apart the changes of one second, while the relay goes by log indexes.
+	stepIndex uint64
 }
 
 func (c *Change) key() string {
 	if c.AfterErasure != "" {
 		return keyOf(fmt.Sprintf("left by %s %q %q %q", c.Position, c.Subject, c.Predicate, c.Lens))
+	}
+	if c.stepIndex != 0 {
+		return keyOf(fmt.Sprintf("up to %d at %d %q %q %q", c.stepIndex, c.At, c.Subject, c.Predicate, c.Lens))
 	}
 	return keyOf(fmt.Sprintf("%d %q %q %q", c.At, c.Subject, c.Predicate, c.Lens))
 }

@@ -43,6 +43,8 @@ type Relay struct {
 
 	state   state
 	periods periods
+	// logEnd is the log index that the cluster had reached at the last diff.
+	logEnd uint64
 	// toldOfExpiry says that the Log has heard of expired history.
 	toldOfExpiry bool
 }
@@ -114,10 +116,12 @@ func (r *Relay) chooseStart(ctx context.Context, after string, now *v1.NodeKeysR
 	switch {
 	case unusable != nil && (after == "" || r.FromNow):
 		return unusable
-	case after == "" && r.state.Position != "":
-		return nil
+	case r.state.Position != "" && (after == "" || r.FromNow):
+		return nil // a service that is always started with --since now must not skip what happened while it was down
 	case after == "":
 		return r.requireNoClaims(ctx)
+	case r.FromNow:
+		return r.startNow(ctx, after)
 	}
 
 	given, err := v1.ParsePosition(after)
@@ -125,10 +129,24 @@ func (r *Relay) chooseStart(ctx context.Context, after string, now *v1.NodeKeysR
 		return err
 	}
 
-	// A service that is always started with --since now must not skip what happened while it was down.
 	saved, err := v1.ParsePosition(r.state.Position)
 	if unusable != nil || err != nil || given.Compare(saved) < 0 {
 		r.state = state{Position: after}
+	}
+	return nil
+}
+
+// startNow begins after the position of the current second. If the log's time is ahead, old events follow that, so it
+// leaves the position empty.
+func (r *Relay) startNow(ctx context.Context, after string) error {
+	page, err := r.Cluster.Feed(ctx, after, 1, r.Query.Consistency)
+	if err != nil {
+		return err
+	}
+
+	r.state = state{}
+	if len(page.Events) == 0 || page.Events[0].CommittedAt <= unixNow()+clockSlack {
+		r.state.Position = after
 	}
 	return nil
 }
@@ -149,7 +167,7 @@ func (r *Relay) requireNoClaims(ctx context.Context) error {
 
 // startTime returns the second at which a relay without progress begins: now, or the time of a position.
 func (r *Relay) startTime(ctx context.Context, position assertion.Position, fromNow bool) (uint64, error) {
-	now := uint64(time.Now().Unix())
+	now := unixNow()
 	if r.Since > 0 || fromNow {
 		return cmp.Or(r.Since, now), nil
 	}
@@ -162,7 +180,7 @@ func (r *Relay) startTime(ctx context.Context, position assertion.Position, from
 	if len(page.Events) == 0 {
 		return now, nil
 	}
-	return page.Events[0].CommittedAt, nil
+	return min(page.Events[0].CommittedAt, now), nil
 }
 
 func (r *Relay) sameCluster() client.Consistency {
@@ -173,6 +191,9 @@ func (r *Relay) sameCluster() client.Consistency {
 func (r *Relay) follow(ctx context.Context) error {
 	if err := r.awaitCluster(ctx, r.periods.load); err != nil {
 		return fmt.Errorf("read the periods of the selected claims: %w", err)
+	}
+	if err := r.finishStep(ctx); err != nil {
+		return err
 	}
 
 	for ctx.Err() == nil {
@@ -229,9 +250,12 @@ func (r *Relay) catchUp(ctx context.Context) error {
 	// Once the state of a second has been read, nothing more is committed in it.
 	err := r.awaitCluster(ctx, func(ctx context.Context) error {
 		_, err := r.Cluster.Aliases(ctx, client.Query{KnownAt: &due, Limit: 1})
+		if errors.Is(err, client.Code(v1.CodeLogAhead)) || r.untilDue() > 0 { // this machine's clock may have been corrected
+			return nil
+		}
 		return err
 	})
-	if err != nil {
+	if err != nil || r.untilDue() > 0 {
 		return err
 	}
 
@@ -250,7 +274,16 @@ func (r *Relay) catchUp(ctx context.Context) error {
 			break
 		}
 	}
-	return r.postPeriodsBefore(ctx, due+1)
+
+	if r.state.Index == 0 {
+		if err := r.postPeriodsBefore(ctx, due+1); !isTimeRefused(err) {
+			return err
+		}
+	}
+	if r.untilDue() > 0 {
+		return nil
+	}
+	return r.stepToNow(ctx)
 }
 
 // awaitCluster repeats a read until the cluster can answer it. Like a watch, it outlasts any outage.
@@ -278,10 +311,27 @@ func isTooEarly(err error) bool {
 
 // handle posts all that has changed up to the end of an event's second, and moves past the event.
 func (r *Relay) handle(ctx context.Context, e *v1.Event) error {
-	if err := r.postPeriodsBefore(ctx, e.CommittedAt); err != nil {
+	stillAhead := r.state.Index != 0 && e.CommittedAt > unixNow()
+	if !stillAhead || r.state.covers(e) {
+		if err := r.postEvent(ctx, e); !isTimeRefused(err) {
+			return err
+		}
+	}
+
+	if err := r.stepOver(ctx, e); err != nil {
 		return err
 	}
-	if e.CommittedAt > r.state.Through {
+	return r.postEvent(ctx, e)
+}
+
+// postEvent is handle for an event whose second the cluster can compare, or which is covered already.
+func (r *Relay) postEvent(ctx context.Context, e *v1.Event) error {
+	if r.state.Index == 0 {
+		if err := r.postPeriodsBefore(ctx, e.CommittedAt); err != nil {
+			return err
+		}
+	}
+	if !r.state.covers(e) {
 		if err := r.second(ctx, e.CommittedAt, e.Position); err != nil {
 			return err
 		}

@@ -16,7 +16,7 @@ import (
 // errOtherChanges says that an interrupted second no longer has the changes that were counted, as after an erasure.
 var errOtherChanges = errors.New("the changes of the second are not those that were posted")
 
-// second posts the changes of one second. position is where the log stands then.
+// second posts the changes of one second, or of the saved step. position is where the log stands then.
 func (r *Relay) second(ctx context.Context, at uint64, position string) error {
 	err := r.postRemaining(ctx, at, position)
 	if errors.Is(err, errOtherChanges) {
@@ -27,9 +27,18 @@ func (r *Relay) second(ctx context.Context, at uint64, position string) error {
 		return err
 	}
 
+	wentBack := at < r.state.Through
+	r.state = state{ClusterID: r.state.ClusterID, Position: r.state.Position, Through: at, Index: r.state.stepIndex()}
+	if err := r.state.save(r.StateFile); err != nil {
+		return err
+	}
+
+	if wentBack { // the periods that a wrong clock has passed are still to come
+		r.periods.done = at
+		return r.periods.load(ctx)
+	}
 	r.periods.finish(at)
-	r.state = state{ClusterID: r.state.ClusterID, Position: r.state.Position, Through: at}
-	return r.state.save(r.StateFile)
+	return nil
 }
 
 // postRemaining posts the changes of a second that an earlier run has not posted.
@@ -63,6 +72,10 @@ func (r *Relay) postRemaining(ctx context.Context, at uint64, position string) e
 
 // eachChange visits what the commits of a second have changed, and then what its periods have.
 func (r *Relay) eachChange(ctx context.Context, at uint64, visit func(*Change) error) error {
+	if r.state.Step != nil { // a node that compares log indexes finds the periods too
+		return r.diff(ctx, r.Query, at, visit)
+	}
+
 	timed, err := r.periods.questions(ctx, at)
 	if err != nil {
 		return err
@@ -96,11 +109,15 @@ func (r *Relay) eachChange(ctx context.Context, at uint64, visit func(*Change) e
 
 // diff visits the changes of some questions from the last finished second to another.
 func (r *Relay) diff(ctx context.Context, q client.Query, at uint64, visit func(*Change) error) error {
+	from := client.DiffState{Index: r.state.Index, At: cmp.Or(r.state.Through, at-1)}
+	to := client.DiffState{Index: r.state.stepIndex(), At: at}
 	for {
-		diff, err := r.Cluster.Diff(ctx, q, cmp.Or(r.state.Through, at-1), at, false)
+		diff, err := r.Cluster.DiffStates(ctx, q, from, to)
 		if err != nil {
 			return err
 		}
+
+		r.logEnd = diff.Index
 		switch {
 		case diff.Expired && !r.toldOfExpiry:
 			fmt.Fprintf(r.Log, "after position %s some history has expired: such a question is posted again from its horizon on\n", r.state.Position)
@@ -127,7 +144,7 @@ func (r *Relay) diff(ctx context.Context, q client.Query, at uint64, visit func(
 }
 
 func (r *Relay) changeOf(diff *v1.DiffResponse, d *v1.QuestionDiff, at uint64) *Change {
-	change := &Change{At: at, Text: summary(d), ResolutionChange: v1.ResolutionChange{
+	change := &Change{At: at, stepIndex: r.state.stepIndex(), Text: summary(d), ResolutionChange: v1.ResolutionChange{
 		Subject: d.Subject, Predicate: d.Predicate, Lens: lensOf(diff, &d.After), Before: &d.Before, After: d.After,
 	}}
 	if r.Copy {

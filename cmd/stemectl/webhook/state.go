@@ -28,6 +28,10 @@ type state struct {
 	LastKey string `json:"last_key,omitempty"`
 	// Since is the first second whose periods are posted, as long as Through is 0.
 	Since uint64 `json:"since,omitempty"`
+	// Index is the log index up to which all is posted, while the relay cannot go by seconds. Through is then the time
+	// at which those answers were read, and Posted counts the changes of the Step, if one has begun.
+	Index uint64     `json:"index,omitempty"`
+	Step  *indexStep `json:"step,omitempty"`
 }
 
 // fileFor is the relay's file in StateDir for a cluster.
@@ -92,4 +96,21 @@ func load(path string) (s state, err error) {
 
 func (s state) save(path string) error {
 	return atomicfile.Write(path, func(w io.Writer) error { return json.NewEncoder(w).Encode(s) })
+}
+
+// covers reports whether the changes of an event have been posted.
+func (s state) covers(e *v1.Event) bool {
+	if s.Index == 0 {
+		return e.CommittedAt <= s.Through
+	}
+	position, err := v1.ParsePosition(e.Position)
+	return err == nil && position.Index <= s.Index
+}
+
+// stepIndex is the log index at which the Step ends, or 0.
+func (s state) stepIndex() uint64 {
+	if s.Step == nil {
+		return 0
+	}
+	return s.Step.Index
 }
