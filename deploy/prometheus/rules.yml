@@ -174,12 +174,16 @@ groups:
           summary: "The disk of {{ $labels.instance }} hangs or fails, or did in the last ten minutes"
           runbook: docs/runbooks/disk-hung.md
 
+      # The value is 1 for a node's clock, and otherwise the seconds by which the log is ahead.
       - alert: StemedbClockFar
-        expr: stemedb_clock_far{job="stemedb"} == 1
+        expr: stemedb_clock_far{job="stemedb"} == 1 or stemedb_clock_log_ahead_seconds{job="stemedb"} > 10
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of {{ $labels.instance }} is more than 10 s from the other voters': it leads only if no other can"
+          summary: >-
+            {{ if gt $value 1.0 }}The log's time is {{ $value | humanizeDuration }} ahead of the clock of {{ $labels.instance }}:
+            recent times are refused in known_at, diffs and restores{{ else }}The clock of {{ $labels.instance }} is more than 10 s
+            from the other voters': it leads only if no other can{{ end }}
           runbook: docs/runbooks/clock.md
 
       # The counter begins anew with the process, which has repaired the damage by then.

@@ -559,6 +559,21 @@ tests:
             exp_annotations:
               summary: "The clock of a is more than 10 s from the other voters': it leads only if no other can"
               runbook: docs/runbooks/clock.md
+  - name: a clock was ahead, and the log's time still is
+    interval: 1m
+    input_series:
+      - {series: 'stemedb_clock_far{instance="a", job="stemedb"}', values: '0x12'}
+      - {series: 'stemedb_clock_log_ahead_seconds{instance="a", job="stemedb"}', values: '0 0 370-60x6 0x4'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: StemedbClockFar}
+      - eval_time: 5m
+        alertname: StemedbClockFar
+        exp_alerts:
+          - exp_labels: {instance: a, job: stemedb, severity: warning}
+            exp_annotations:
+              summary: "The log's time is 3m 10s ahead of the clock of a: recent times are refused in known_at, diffs and restores"
+              runbook: docs/runbooks/clock.md
+      - {eval_time: 8m, alertname: StemedbClockFar}
   - name: the reports of b do not arrive, and c is down
     interval: 1m
     input_series:

@@ -321,6 +321,8 @@ func (d *Diagnosis) clocks(seen []Sighting) {
 		}
 		d.add("clocks", s.Health.Node, Fail, "docs/runbooks/clock.md", "its clock is %.0f s %s the cluster's time: it leads only if no other voter can", math.Abs(off), where)
 	}
+	d.logTime(seen)
+
 	verdict, skew := OK, (highest - lowest).Round(100*time.Millisecond)
 	switch {
 	case skew > skewFail:
@@ -335,6 +337,20 @@ func (d *Diagnosis) clocks(seen []Sighting) {
 	}
 	d.add("clocks", "", verdict, "run NTP on every machine: claims dated more than 5 minutes ahead of the nodes are refused, and commits are dated by the leader",
 		"%s", detail)
+}
+
+// logTime reports a log whose time is ahead of the clock. All nodes have the same log, so it does that once.
+func (d *Diagnosis) logTime(seen []Sighting) {
+	const bound = 10 // seconds, above which a node refuses reads
+
+	seconds := 0.0
+	for _, s := range seen {
+		seconds = max(seconds, s.Metrics["stemedb_clock_log_ahead_seconds"])
+	}
+	if seconds > bound {
+		d.add("clocks", "", Warn, "docs/runbooks/clock.md says what ends it",
+			"the log's time is %.0f s ahead of the cluster's clock: recent times are refused in known_at, diffs and restores", seconds)
+	}
 }
 
 // leader judges whether all who answer follow the same one.

@@ -74,6 +74,8 @@ func TestDiagnose(t *testing.T) {
 		{"equal clocks", func([]Sighting) {}, "clocks", OK, "the clocks agree", nil},
 		{"clocks apart", func(s []Sighting) { s[1].Ahead = 5 * time.Second }, "clocks", Warn, "n2 is ahead of this machine", nil},
 		{"clocks far apart", func(s []Sighting) { s[1].Ahead = -time.Hour }, "clocks", Fail, "this machine is ahead of n2", nil},
+		{"the log's time is ahead", func(s []Sighting) { s[1].Metrics["stemedb_clock_log_ahead_seconds"] = 11 }, "clocks", Warn, "the log's time is 11 s ahead", nil},
+		{"the log's time is hardly ahead", func(s []Sighting) { s[1].Metrics["stemedb_clock_log_ahead_seconds"] = 10 }, "clocks", OK, "the clocks agree", nil},
 		{"a node knows that its clock is wrong", func(s []Sighting) {
 			s[1].Metrics["stemedb_clock_far"], s[1].Metrics["stemedb_clock_ahead_seconds"] = 1, -3600.2
 		}, "clocks", Fail, "3600 s behind the cluster's time", nil},

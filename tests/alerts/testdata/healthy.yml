@@ -22,6 +22,7 @@
 - {series: 'stemedb_sync_digest_agrees', value: 1}
 - {series: 'stemedb_sync_digest_unknown{peer="b"}', value: 0}
 - {series: 'stemedb_clock_far', value: 0}
+- {series: 'stemedb_clock_log_ahead_seconds', value: 0}
 
 - {series: 'stemedb_data_aside_folders', value: 0}
 - {series: 'stemedb_purge_pending', value: 0}
