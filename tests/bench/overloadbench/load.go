@@ -149,8 +149,12 @@ func (a *application) capacity(ctx context.Context, duration time.Duration) (flo
 	var served atomic.Int64
 	var failure atomic.Pointer[error]
 	var clients sync.WaitGroup
-	for i := range clientsPerNode * a.cluster.size {
+	count := clientsPerNode * a.cluster.size
+	for i := range count {
 		clients.Go(func() {
+			// All their handshakes at once could take longer than a client waits.
+			_ = timing.Sleep(ctx, duration/4*time.Duration(i)/time.Duration(count))
+
 			random := rand.New(rand.NewPCG(1, uint64(i)))
 			for ctx.Err() == nil && time.Now().Before(end) {
 				err := a.request(ctx, random.Uint64(), random.Float64() < a.writeShare)
