@@ -102,9 +102,9 @@ func (s *Sighting) touch(ctx context.Context, plain *http.Client) error {
 		return err
 	}
 
-	// A node that checks keys answers 401. Without them, it forbids only by the user.
+	// A node that checks keys answers 401. A refusal of the host name names its field, and one of the user does not.
 	s.Open = resp.status == http.StatusOK
-	s.userRefused = resp.status == http.StatusForbidden && resp.code == v1.CodeForbidden
+	s.userRefused = resp.status == http.StatusForbidden && resp.code == v1.CodeForbidden && resp.field == ""
 	if !s.Open && !s.userRefused && resp.status != http.StatusUnauthorized {
 		s.openUnknown = "a request without an API key got the HTTP status " + strconv.Itoa(resp.status)
 	}
@@ -166,7 +166,7 @@ func keyProblem(err error) string {
 // head is what matters of an answer.
 type head struct {
 	status          int
-	code            string // of a problem
+	code, field     string // of a problem
 	date            string
 	certificateEnds time.Time
 }
@@ -189,7 +189,7 @@ func get(ctx context.Context, plain *http.Client, target string) (head, error) {
 	body, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20)) // all of it, so that the connection is used again
 	var problem v1.Problem
 	if json.Unmarshal(body, &problem) == nil {
-		h.code = problem.Code
+		h.code, h.field = problem.Code, problem.Field
 	}
 	return h, err
 }

@@ -79,25 +79,26 @@ func TestAdviceOnARefusedKey(t *testing.T) {
 
 func TestOnlyANodeThatAsksForAKeyIsCalledLocked(t *testing.T) {
 	for _, tc := range []struct {
-		status                        int
-		code, verdict, detail, advice string
+		status                               int
+		code, field, verdict, detail, advice string
 	}{
-		{http.StatusUnauthorized, "api_key_missing", OK, "demands an API key", "--api-key"},
-		{http.StatusForbidden, v1.CodeForbidden, Warn, "checks no API keys", "as the node's user"},
-		{http.StatusForbidden, "of_a_proxy", Warn, "unknown", "ask again"},
+		{http.StatusUnauthorized, "api_key_missing", "", OK, "demands an API key", "--api-key"},
+		{http.StatusForbidden, v1.CodeForbidden, "", Warn, "checks no API keys", "as the node's user"},
+		{http.StatusForbidden, v1.CodeForbidden, "Host", Warn, "unknown", "ask again"},
+		{http.StatusForbidden, "of_a_proxy", "", Warn, "unknown", "ask again"},
 	} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/v1/cluster" || r.URL.Path == "/v1/lenses" {
 				w.Header().Set("Content-Type", v1.MediaProblem)
 				w.WriteHeader(tc.status)
 			}
-			fmt.Fprintf(w, `{"code":%q,"detail":"no"}`, tc.code)
+			fmt.Fprintf(w, `{"code":%q,"field":%q,"detail":"no"}`, tc.code, tc.field)
 		}))
 		d := wantAdvice(t, node.URL, node.Client(), time.Now(), tc.advice)
 		node.Close()
 
 		found := d[slices.IndexFunc(d, func(f Finding) bool { return f.Check == "authentication" })]
-		if found.Verdict != tc.verdict || !strings.Contains(found.Detail, tc.detail) || tc.verdict != OK && strings.Contains(fmt.Sprint(d), "--api-key") {
+		if found.Verdict != tc.verdict || !strings.Contains(found.Detail, tc.detail) || tc.verdict != OK && tc.field == "" && strings.Contains(fmt.Sprint(d), "--api-key") {
 			t.Errorf("%s: %+v", tc.code, d)
 		}
 	}
