@@ -78,6 +78,8 @@ type Log struct {
 	fs      ownfs.FS
 	done    sync.WaitGroup
 	dropped atomic.Uint64
+	// keepsUnmarked says that the files have keyUnmarked.
+	keepsUnmarked atomic.Bool
 	// opened is the time of Open, in the form of an id.
 	opened uint64
 	// closeWithin is how long Close waits for the disk.

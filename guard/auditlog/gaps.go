@@ -17,7 +17,7 @@ const gapAgent = "gap"
 // keyOpen is there while the log is open. Whoever finds it knows that the last process may have lost entries.
 var keyOpen = []byte{'o'}
 
-// keyUnmarked has the gaps that Options.Lines had not been able to write when the log was closed.
+// keyUnmarked has the gaps that Options.Lines has not been able to write yet.
 var keyUnmarked = []byte{'u'}
 
 func seconds(id uint64) uint64 { return id / idsPerSecond }
@@ -98,6 +98,7 @@ func (l *Log) resumeLines() error {
 		if err := errors.Join(json.Unmarshal(stored, &gaps), closer.Close()); err != nil {
 			return err
 		}
+		l.keepsUnmarked.Store(true)
 	}
 	for _, gap := range l.gaps {
 		if gap.Cause == v1.GapInterrupted {
@@ -106,18 +107,24 @@ func (l *Log) resumeLines() error {
 	}
 
 	l.options.Lines.resume(l.options.Node, gaps)
-	return l.db.Delete(keyUnmarked, pebble.NoSync)
+	return nil
 }
 
-// keepUnmarked stores the gaps of Options.Lines for the next process.
+// hasUnmarked reports whether keepUnmarked has anything to do.
+func (l *Log) hasUnmarked() bool {
+	return l.options.Lines != nil && (l.keepsUnmarked.Load() || len(l.options.Lines.unmarked()) > 0)
+}
+
+// keepUnmarked stores the gaps of Options.Lines for the next process, and deletes them once they are in its file.
 func (l *Log) keepUnmarked(db *pebble.DB) error {
-	if l.options.Lines == nil {
+	if !l.hasUnmarked() {
 		return nil
 	}
 
 	gaps := l.options.Lines.unmarked()
+	l.keepsUnmarked.Store(len(gaps) > 0)
 	if len(gaps) == 0 {
-		return nil
+		return db.Delete(keyUnmarked, pebble.NoSync)
 	}
 	stored, _ := json.Marshal(gaps) // texts and numbers always encode
 	return db.Set(keyUnmarked, stored, pebble.NoSync)

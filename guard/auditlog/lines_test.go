@@ -115,3 +115,32 @@ func TestTheNextProcessMarksWhatTheLastOneCouldNot(t *testing.T) {
 		}
 	}
 }
+
+func TestGapsAreStoredWhileTheyAreNotInTheFile(t *testing.T) {
+	collected := t.TempDir()
+	path := filepath.Join(collected, "reads.jsonl")
+	lines, err := OpenLines(path, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer lines.Close()
+	log, err := Open(t.TempDir(), Options{Lines: lines})
+	if err := errors.Join(err, os.RemoveAll(collected)); err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+
+	stored := func() bool {
+		_, closer, err := log.db.Get(keyUnmarked)
+		return err == nil && closer.Close() == nil
+	}
+	lines.Record([]byte("1"))
+	wait.For(t, "a dropped line", func() bool { return lines.Dropped() == 1 })
+	log.Record("", []byte("1"))
+	wait.For(t, "the gap in the open log", stored)
+
+	if err := os.Mkdir(collected, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	wait.For(t, "the gap in the file alone", func() bool { return !stored() && len(gapsIn(t, path)) == 1 })
+}

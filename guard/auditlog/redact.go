@@ -78,7 +78,7 @@ func (l *Log) copyTo(ctx context.Context, dir string) error {
 		}
 		return failed == nil
 	})
-	return errors.Join(err, failed, target.Set(keyOpen, nil, pebble.Sync), target.Close())
+	return errors.Join(err, failed, l.keepUnmarked(target), target.Set(keyOpen, nil, pebble.Sync), target.Close())
 }
 
 // swap puts the copy in the place of the log.

@@ -66,6 +66,10 @@ func (l *Log) write() {
 
 	var syncDue <-chan time.Time
 	for {
+		if syncDue == nil && l.hasUnmarked() {
+			syncDue = time.After(syncWithin)
+		}
+
 		select {
 		case <-l.nonEmpty:
 			if syncDue == nil {
@@ -101,7 +105,7 @@ func (l *Log) sync() {
 	// Pebble ends the process if a sync fails that Commit waits for.
 	batch := l.db.NewBatch()
 	defer batch.Close()
-	err := errors.Join(batch.LogData(nil, nil), l.db.ApplyNoSyncWait(batch, pebble.Sync))
+	err := errors.Join(l.keepUnmarked(l.db), batch.LogData(nil, nil), l.db.ApplyNoSyncWait(batch, pebble.Sync))
 	if err == nil {
 		err = batch.SyncWait()
 	}
