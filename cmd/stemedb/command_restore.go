@@ -43,7 +43,8 @@ restore either leaves the previous state, or is recognised as incomplete and mus
 The cluster's later erasures are applied too: those listed by its backups in the same folder, by
 the data that was set aside, and by --erasures-from. The restore stops if another cluster's erasures
 there would remove something, or if a list cannot be read. --accept-erasures or --skip-erasures
-then decides. For a copy that is restored again and again, give --skip-erasures staging each time.
+then decides. If the restored cluster is itself a copy that you restore again and again, give
+--skip-erasures staging each time. Never give it for production.
 
 From the same backups and data it applies the later revocations and successions of signing keys,
 unless --skip-key-changes is given, and the later revocations and narrowings of API keys. If an API

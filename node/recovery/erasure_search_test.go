@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
@@ -200,6 +201,22 @@ func TestOneChoiceSkipsEveryCopyForStagingAndNothingOfProduction(t *testing.T) {
 	successor.eraseClaim(2)
 	successor.backUp(dir)
 	mustStopAndName(t, nightly, out.ClusterID)
+}
+
+func TestProductionIsNotReplacedByACopyForStaging(t *testing.T) {
+	r := RestoreRequest{Path: withClaims(t).backUp(t.TempDir()), Replace: true, SkipErasures: []string{stagingChoice}}
+	_, out := restoredUntilTheEnd(t, r)
+	dir := t.TempDir()
+	_, err := identity.Create(dir, identity.Identity{NodeID: "n1", ClusterID: out.From})
+	succeed(t, err)
+
+	for _, when := range []string{"before", "after"} {
+		if _, err := Restore(t.Context(), testConfig(dir), r); err == nil || !strings.Contains(err.Error(), "never for production") {
+			t.Errorf("%s its data is set aside: %v", when, err)
+		}
+		_, err = SetAside(dir)
+		succeed(t, err)
+	}
 }
 
 func TestAFolderIsNoCopyForStagingByItsName(t *testing.T) {

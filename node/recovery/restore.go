@@ -177,6 +177,10 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, b *backups, r Re
 	if err != nil {
 		return err
 	}
+	if err := r.checkIsCopy(b.clusterID(), former); err != nil {
+		return err
+	}
+
 	for _, n := range former {
 		_, kind := n.log()
 		staged.Log.Kind = cmp.Or(staged.Log.Kind, kind) // the service's settings may name it

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,6 +20,17 @@ const (
 )
 
 func (r *RestoreRequest) isForStaging() bool { return slices.Contains(r.SkipErasures, stagingChoice) }
+
+// checkIsCopy refuses to make a copy for staging in the place of the cluster that was backed up, unless that is one.
+func (r *RestoreRequest) checkIsCopy(backedUp string, former []formerNode) error {
+	newest := slices.IndexFunc(former, func(n formerNode) bool { return n.clusterID() != "" })
+	replacesOriginal := newest >= 0 && former[newest].clusterID() == backedUp
+	if !r.isForStaging() || !replacesOriginal || strings.HasSuffix(backedUp, stagingSuffix) {
+		return nil
+	}
+	return fmt.Errorf("--skip-erasures %s is only for a cluster that is itself a copy, never for production, and %s holds data of the backup's own cluster %s: "+
+		"leave it out, or make the copy in an empty data directory", stagingChoice, former[newest].folderWith(identity.FileName), backedUp)
+}
 
 // newClusterID returns the id of the cluster that the restore makes.
 func (r *RestoreRequest) newClusterID() string {

@@ -72,7 +72,7 @@ func nodeSettings(d node.Config) []Setting {
 		{Name: "accept-erasures", Kind: List, set: list(func(s *Server) *[]string { return &s.Node.AcceptErasures }),
 			Help: "Ids of other clusters whose erasures restore-from and `stemedb restore` apply, such as one that was restored from the same backup before."},
 		{Name: "skip-erasures", Kind: List, set: list(func(s *Server) *[]string { return &s.Node.SkipErasures }),
-			Help: "Ids of other clusters, and names of unreadable backups, whose erasures restore-from and `stemedb restore` leave out. The word staging makes the restored cluster a copy for staging, and leaves out the erasures of all such copies."},
+			Help: "Ids of other clusters, and names of unreadable backups, whose erasures restore-from and `stemedb restore` leave out. The word staging is only for a cluster that is itself a copy, never for production: it marks the cluster as one, and leaves out the erasures of all such copies."},
 		{Name: "non-voter", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Node.NonVoter }),
 			Help: "Makes the node a permanent read replica, which holds all data but never votes."},
 		{Name: "autopilot-stabilization-time", Default: d.Stabilization.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.Stabilization }),
