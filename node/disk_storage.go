@@ -71,7 +71,7 @@ func (st *storage) lockDirectory() (err error) {
 	if err := disk.Below(cfg.DataDir).Probe(disk.ProvingBytes); err != nil {
 		return fmt.Errorf("the disk of the data directory cannot be written: make space, or repair it: %w", err)
 	}
-	return nil
+	return raftlog.Claim(cfg.DataDir)
 }
 
 // diskFilling reports whether space is too short to keep anything that could be removed.

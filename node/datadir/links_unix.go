@@ -3,6 +3,7 @@
 package datadir
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,9 @@ import (
 
 	"golang.org/x/sys/unix"
 )
+
+// NoFollow makes os.OpenFile refuse a symbolic link.
+const NoFollow = unix.O_NOFOLLOW
 
 // maxLinks ends a loop of symbolic links.
 const maxLinks = 40
@@ -70,11 +74,24 @@ func IsMount(path string) bool {
 	return own.Mode&unix.S_IFMT == unix.S_IFDIR && own.Dev != parent.Dev || isMountRoot(path)
 }
 
-// Replaceable reports whether the owner of a file can make others beside it, and rename them over it.
-func Replaceable(path string) bool {
-	var own, folder unix.Stat_t
-	if unix.Stat(path, &own) != nil || unix.Stat(filepath.Dir(path), &folder) != nil {
+// Replaceable reports whether both the owner of a data directory and this process can make files beside a file,
+// and rename them over it.
+func Replaceable(dataDir, path string) bool {
+	var node, own, folder unix.Stat_t
+	if unix.Stat(dataDir, &node) != nil || unix.Stat(path, &own) != nil || unix.Stat(filepath.Dir(path), &folder) != nil {
 		return false
 	}
-	return own.Uid == folder.Uid && folder.Mode&unix.S_IWUSR != 0 && !IsMount(path)
+
+	byNode := own.Uid == node.Uid && folder.Uid == node.Uid && folder.Mode&unix.S_IRWXU == unix.S_IRWXU
+	byProcess := unix.Faccessat(unix.AT_FDCWD, filepath.Dir(path), unix.R_OK|unix.W_OK|unix.X_OK, unix.AT_EACCESS) == nil
+	return byNode && byProcess && !IsMount(path)
+}
+
+// FileID names a file or folder in a way that a rename keeps and a copy does not. It is "" if there is none.
+func FileID(path string) string {
+	var s unix.Stat_t
+	if unix.Stat(path, &s) != nil {
+		return ""
+	}
+	return fmt.Sprintf("%d:%d", s.Dev, s.Ino)
 }

@@ -44,6 +44,9 @@ func Compact(dir string) (before, after int64, err error) {
 		return 0, 0, err
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
+	if err := checkClosed(dir); err != nil {
+		return 0, 0, err
+	}
 	return compactLog(dir)
 }
 

@@ -31,7 +31,7 @@ func convertPath(dir string) string { return filepath.Join(dir, "raft-log.conver
 // compared with the original, and only then the original removed. A conversion that is
 // interrupted can be repeated. The disk needs room for the copy.
 //
-// Errors: datadir.ErrInUse while a server uses the directory, ErrKind if it holds no log,
+// Errors: datadir.ErrInUse while a server uses the directory, ErrKind if it holds no log, ErrShared,
 // ErrConverted, together with the number of entries, if the log is of that kind already.
 func Convert(dir string, o Options) (entries uint64, err error) {
 	defer func() { err = datadir.ExplainDenied(dir, err) }()
@@ -40,6 +40,9 @@ func Convert(dir string, o Options) (entries uint64, err error) {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
+	if err := CheckOwner(dir); err != nil {
+		return 0, err
+	}
 	if err := removeConversion(dir); err != nil {
 		return 0, err
 	}

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"slices"
-	"syscall"
 
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
@@ -17,6 +16,7 @@ import (
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/stemedb/stemedb/internal/files/fsync"
+	"github.com/stemedb/stemedb/node/datadir"
 )
 
 // ErrDamaged means that the disk returned something else than what was written to the raft
@@ -109,7 +109,7 @@ func copyFile(from, to string) (err error) {
 		return err
 	}
 	defer source.Close()
-	target, err := os.OpenFile(to, os.O_CREATE|os.O_TRUNC|os.O_WRONLY|syscall.O_NOFOLLOW, 0o600)
+	target, err := os.OpenFile(to, os.O_CREATE|os.O_TRUNC|os.O_WRONLY|datadir.NoFollow, 0o600)
 	if err != nil {
 		return err
 	}

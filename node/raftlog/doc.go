@@ -11,7 +11,7 @@
 //   - The files of the log in a data directory (Files), and the keys of its stable store
 //     (KeyTerm and so on).
 //   - The place of a log on a disk of its own, which is a link or a mount point under its name (place.go),
-//     and moving a log out of a data directory and into one (move.go).
+//     the record of whose it is (owner.go), and moving a log out of a data directory and into one (move.go).
 //   - Committed, the record of how far the log is committed, which raft does not store.
 //   - The detection of damage: a read returns what was written, or ErrDamaged. The node
 //     decides what to do then, with the help of Past, RepairVote and CopyTo.
@@ -36,6 +36,7 @@
 //     (TestPurgeDuringAppends, TestInterruptedPurgeLeavesTheLog).
 //   - A place stays, and keeps nothing of a log that was purged, compacted, converted or moved
 //     (TestALogInAPlaceIsRewrittenThere, TestALogMovesOutOfItsPlaceAndAnotherIn).
+//   - A copy of a data directory never passes for the owner of a linked log (TestWhoOwnsALinkedLog).
 //
 // # Hazards of both libraries
 //

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 
 	"github.com/stemedb/stemedb/internal/files/ownfiles"
@@ -63,10 +64,13 @@ func KindOfRemains(dir string) string {
 	return kind
 }
 
-// ownNames lists the folder of a WAL log without foreign files, and without a copy that is being built there.
+// walName matches the names of segments and of their list.
+var walName = regexp.MustCompile(`^(\d{20}-[0-9a-f]{16}\.wal|wal-meta\.db(\.tmp)?)$`)
+
+// ownNames lists the files of a WAL log. Its folder may hold anything else too, even a Bolt log.
 func ownNames(folder string) ([]string, error) {
 	names, err := ownfiles.List(ownfiles.Disk{}, folder)
-	return slices.DeleteFunc(names, func(name string) bool { return name == convertPath("") }), err
+	return slices.DeleteFunc(names, func(name string) bool { return !walName.MatchString(name) }), err
 }
 
 // hasSegments reports whether a data directory holds segments of a WAL log.

@@ -52,6 +52,10 @@ func MoveOut(dir, folder string) error {
 // CopyOutOfPlace copies a closed log that has a place into a folder of its data directory, and checks that
 // EmptyPlace may follow. It keeps the files that an earlier attempt has copied, which may be gone from the place.
 func CopyOutOfPlace(dir, folder string) error {
+	if err := checkClosed(dir); err != nil {
+		return err
+	}
+
 	for _, kind := range kinds {
 		place := placeOf(dir, kind)
 		if place == "" || vacant(dir, kind) {
@@ -114,6 +118,10 @@ func copyOnce(from, to, folder string) error {
 
 // EmptyPlace removes a closed log if it has a place.
 func EmptyPlace(dir string) error {
+	if err := checkClosed(dir); err != nil {
+		return err
+	}
+
 	for _, kind := range kinds {
 		place := placeOf(dir, kind)
 		if place == "" {
@@ -164,8 +172,8 @@ func Discard(dir string) error {
 	return err
 }
 
-// Unlink removes the links of a folder with old data if their place is vacant, or if a data directory above the
-// folder uses it. Version 0.10 set a link aside in place of its log, and the operator may have made it anew since.
+// Unlink removes the links of a folder with old data if their place is vacant, or if another data directory
+// uses it. Version 0.10 set a link aside in place of its log, and the operator may have made it anew since.
 func Unlink(folder string) error {
 	folder, err := filepath.Abs(folder)
 	if err != nil {
@@ -174,7 +182,7 @@ func Unlink(folder string) error {
 
 	for _, kind := range kinds {
 		link := logPath(folder, kind)
-		if _, noLink := os.Readlink(link); noLink == nil && (vacant(folder, kind) || usedAbove(folder, kind)) {
+		if _, noLink := os.Readlink(link); noLink == nil && (vacant(folder, kind) || usedAbove(folder, kind) || otherOwner(folder, kind) != "") {
 			err = errors.Join(err, os.Remove(link))
 		}
 	}

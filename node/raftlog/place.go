@@ -62,7 +62,7 @@ func stagingPath(dir, kind string) string {
 	switch place := placeOf(dir, kind); {
 	case place != "" && kind == WAL:
 		return convertPath(place)
-	case place != "" && datadir.Replaceable(place):
+	case place != "" && datadir.Replaceable(dir, place):
 		return besidePath(place)
 	}
 	return convertPath(dir)
@@ -129,18 +129,30 @@ func fillBolt(dir, from string) error {
 		}
 	}
 
-	if err := copyFile(from, place); err != nil {
-		return err
+	isNew := !exists(place)
+	err := copyFile(from, place)
+	if isNew { // the folder of a file that was given to the node may be unreadable
+		err = errors.Join(err, fsync.Path(filepath.Dir(place)))
 	}
-	return errors.Join(datadir.KeepOwners(dir, place), fsync.Path(filepath.Dir(place)))
+	return errors.Join(err, datadir.KeepOwners(dir, place))
 }
 
-// keepOwners gives what root has made in the place of a log to the owner of the data directory.
+// keepOwners gives what root has made of a log in a place to the owner of the data directory. Other files there
+// keep their owners.
 func keepOwners(dir, kind string) error {
-	if place := placeOf(dir, kind); place != "" {
-		return datadir.KeepOwners(dir, place)
+	place := placeOf(dir, kind)
+	switch {
+	case place == "":
+		return nil
+	case kind == Bolt:
+		return errors.Join(datadir.KeepOwners(dir, place), datadir.KeepOwners(dir, besidePath(place)))
 	}
-	return nil
+
+	names, err := ownNames(place)
+	for _, name := range append(names, convertPath("")) {
+		err = errors.Join(err, datadir.KeepOwners(dir, filepath.Join(place, name)))
+	}
+	return err
 }
 
 // empty removes the files of a log of a kind, and leaves its place.
@@ -153,7 +165,7 @@ func empty(dir, kind string) error {
 		return emptyFolder(place)
 	}
 
-	if err := emptyFile(place); err != nil {
+	if err := emptyFile(dir, place); err != nil {
 		return err
 	}
 	return removeJournal(dir)
@@ -173,11 +185,11 @@ func emptyFolder(place string) error {
 }
 
 // emptyFile removes a file only if the node can make it again.
-func emptyFile(place string) error {
+func emptyFile(dir, place string) error {
 	switch {
 	case !exists(place):
 		return nil
-	case datadir.Replaceable(place):
+	case datadir.Replaceable(dir, place):
 		return errors.Join(os.Remove(place), fsync.Path(filepath.Dir(place)))
 	}
 	return errors.Join(os.Truncate(place, 0), fsync.Path(place))

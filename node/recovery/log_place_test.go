@@ -1,7 +1,9 @@
 package recovery
 
 import (
+	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -123,5 +125,26 @@ func TestAPurgeFollowsALinkInOldDataUnlessTheNodeUsesItToo(t *testing.T) {
 		if files := remnants.Find(t, other, erasedName); (len(files) > 0) != usedAgain || has(old, "raft-wal") {
 			t.Errorf("used again %v: the name is in %v, and the old data has %v", usedAgain, files, namesIn(t, old))
 		}
+	}
+}
+
+func TestACommandOnACopyLeavesTheLogOfTheOriginal(t *testing.T) {
+	path := taken(t, t.TempDir(), history(1, 1), 0, nil)
+	dir, other, copied := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "copy")
+	succeed(t, os.Symlink(other, filepath.Join(dir, "raft-wal")))
+	oldNodeWith(t, dir, raftlog.WAL)
+	succeed(t, exec.Command("cp", "-a", dir, copied).Run())
+
+	cfg := testConfig(copied)
+	_, asideErr := SetAside(copied)
+	_, restoreErr := Restore(t.Context(), cfg, RestoreRequest{Path: path, Replace: true})
+	_, recoverErr := Recover(cfg, true)
+	for i, err := range []error{asideErr, restoreErr, recoverErr, Purge(t.Context(), cfg, PurgeRequest{Erasures: anErasure})} {
+		if !errors.Is(err, raftlog.ErrShared) {
+			t.Errorf("command %d ends with %v", i, err)
+		}
+	}
+	if len(remnants.Find(t, other, erasedName)) == 0 || !slices.Equal(namesIn(t, copied), namesIn(t, dir)) {
+		t.Errorf("the log is gone, or the copy has changed: %v", namesIn(t, copied))
 	}
 }

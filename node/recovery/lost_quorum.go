@@ -76,6 +76,9 @@ func Recover(cfg Config, really bool) (r Report, err error) {
 		return r, err
 	}
 	defer func() { err = errors.Join(err, data.Close()) }()
+	if err := raftlog.CheckOwner(cfg.DataDir); err != nil {
+		return r, err
+	}
 	if err := r.inspect(data); err != nil {
 		return r, err
 	}

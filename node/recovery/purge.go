@@ -68,7 +68,7 @@ func PurgeSetAside(ctx context.Context, cfg Config, r PurgeRequest) error {
 		folders = append(folders, filepath.Join(dir, aside))
 	}
 	for _, cfg.DataDir = range folders {
-		err = errors.Join(err, Purge(ctx, cfg, r))
+		err = errors.Join(err, purge(ctx, cfg, r, raftlog.Unlink))
 	}
 	return errors.Join(err, replacedErr, listErr)
 }
@@ -77,8 +77,13 @@ func PurgeSetAside(ctx context.Context, cfg Config, r PurgeRequest) error {
 // merged into the state: the directory can still be exported, backed up or recovered, but
 // is no longer a member of its cluster. It may be interrupted and repeated.
 //
-// Errors: datadir.ErrInUse while a server uses the directory.
+// Errors: datadir.ErrInUse while a server uses the directory, raftlog.ErrShared.
 func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
+	return purge(ctx, cfg, r, raftlog.CheckOwner)
+}
+
+// purge is Purge. spareOthers refuses or removes the directory's links to the log of another.
+func purge(ctx context.Context, cfg Config, r PurgeRequest, spareOthers func(dir string) error) error {
 	marker, version := filepath.Join(cfg.DataDir, purgedFile), r.Erasures.Version()
 	if done, err := os.ReadFile(marker); err == nil && string(done) == version {
 		return nil
@@ -93,6 +98,10 @@ func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
 	if err != nil {
 		return fmt.Errorf("%s cannot be purged now; `stemedb purge` does it as a user who may write there: %w", cfg.DataDir, err)
 	}
+	if err := spareOthers(cfg.DataDir); err != nil {
+		return errors.Join(fmt.Errorf("%s: %w", cfg.DataDir, err), lock.Close())
+	}
+
 	if err = purgeData(ctx, &cfg, r); r.DiscardDamaged && errors.Is(err, index.ErrCorrupt) {
 		cfg.Logger.Warn("removing damaged data that may hold erased content", "folder", cfg.DataDir, "error", err)
 		err = errors.Join(raftlog.Discard(cfg.DataDir), ownfiles.RemoveAll(ownfiles.Disk{}, cfg.statePath()))
@@ -111,10 +120,6 @@ func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
 }
 
 func purgeData(ctx context.Context, cfg *Config, r PurgeRequest) (err error) {
-	if err := raftlog.Unlink(cfg.DataDir); err != nil {
-		return err
-	}
-
 	cfg.State.CacheBytes, cfg.State.MemTableBytes = 8<<20, 8<<20 // a node may run in this process
 	state, err := cfg.openState()
 	if err != nil {

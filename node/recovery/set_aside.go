@@ -29,7 +29,7 @@ const (
 // data into a new folder inside the data directory, and returns that folder, or "" if there was no
 // data. Either way the node founds no cluster afterwards. It may be interrupted and repeated.
 //
-// Errors: datadir.ErrInUse.
+// Errors: datadir.ErrInUse, raftlog.ErrShared.
 func SetAside(dir string) (folder string, err error) {
 	defer func() { err = datadir.ExplainDenied(dir, err) }()
 	held, err := nodeData(dir)
@@ -45,6 +45,9 @@ func SetAside(dir string) (folder string, err error) {
 		return "", err
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
+	if err := raftlog.CheckOwner(dir); err != nil {
+		return "", err
+	}
 	if err := discardUnfinished(dir); err != nil {
 		return "", err
 	}

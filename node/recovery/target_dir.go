@@ -48,6 +48,9 @@ func chooseTarget(dir string, replace bool) (*restoreTarget, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := raftlog.CheckOwner(dir); err != nil {
+		return nil, err
+	}
 	if err := discardUnfinished(dir); err != nil {
 		return nil, err
 	}
