@@ -5,19 +5,13 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"sync"
 )
 
 // Supported says whether a Checker refuses anybody on this system.
 const Supported = true
 
 // Checker checks connections. Its zero value is ready, and it is safe for concurrent use.
-type Checker struct {
-	table socketTable
-
-	once     sync.Once
-	unmapped uint32 // see unmappedID
-}
+type Checker struct{ table socketTable }
 
 // socket names one end of a connection.
 type socket struct{ local, remote netip.AddrPort }
@@ -42,8 +36,7 @@ func (c *Checker) Check(conn net.Conn) error {
 		return fmt.Errorf("the user behind the connection is unknown: %w", err)
 	}
 
-	c.once.Do(func() { c.unmapped = unmappedID(os.DirFS("/proc")) })
-	return found.check(uint32(os.Geteuid()), c.unmapped)
+	return found.check(uint32(os.Geteuid()), ownUnmappedID())
 }
 
 func (o owner) check(self, unmapped uint32) error {

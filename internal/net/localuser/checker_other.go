@@ -12,3 +12,6 @@ type Checker struct{}
 
 // Check returns nil.
 func (*Checker) Check(net.Conn) error { return nil }
+
+// IsUnmapped is false, because this system has no user namespaces.
+func IsUnmapped(uint32) bool { return false }

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"io/fs"
 	"math"
+	"os"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 const (
@@ -14,6 +16,11 @@ const (
 	// noUser is the one id that no user can have.
 	noUser = math.MaxUint32
 )
+
+var ownUnmappedID = sync.OnceValue(func() uint32 { return unmappedID(os.DirFS("/proc")) })
+
+// IsUnmapped reports whether an id may stand for any user who has none in the user namespace of this process.
+func IsUnmapped(uid uint32) bool { return uid == ownUnmappedID() }
 
 // unmappedID returns the id that the kernel reports for all users who have none in the user namespace of this
 // process, or noUser if everybody has one. proc is the file system /proc.
