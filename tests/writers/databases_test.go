@@ -38,17 +38,19 @@ func TestRunningClientsStayWithTheirDatabase(t *testing.T) {
 			}
 
 			awaitRoute(node)
-			clients.mustStore(own, "before the backup")
+			clients.mustStore(own, oneRow("before the backup"))
 			backup := backUp(t, node)
+			keepWatching(t, strings.Split(clients.url, ",")[0])
 
 			foreign.Restart(stray)
 			awaitRoute(stray)
 			for i := range 3 {
-				clients.mustStore(own, fmt.Sprint("beside the foreign node ", i))
+				clients.mustStore(own, oneRow(fmt.Sprint("beside the foreign node ", i)))
 			}
+			clients.mustStore(own, largeBatch())
 
 			own.Kill(node)
-			for driver, got := range clients.write("while only the foreign node runs") {
+			for driver, got := range clients.write(oneRow("while only the foreign node runs")) {
 				if got.Code != v1.CodeOtherDatabase || !strings.Contains(got.Message, "restart the program") {
 					t.Errorf("%s got %+v", driver, got)
 				}
@@ -59,7 +61,7 @@ func TestRunningClientsStayWithTheirDatabase(t *testing.T) {
 				node.Settings["restore-from"] = backup
 				own.Restart(node)
 				awaitRoute(node)
-				clients.mustStore(own, fmt.Sprint("after restore ", i))
+				clients.mustStore(own, oneRow(fmt.Sprint("after restore ", i)))
 				own.Kill(node)
 			}
 
@@ -77,17 +79,40 @@ type runningClients struct {
 	url     string
 }
 
-// write lets all clients set a value at once, and returns their replies by driver.
-func (c runningClients) write(subject string) map[string]reply {
+func oneRow(subject string) []row {
+	return []row{{Subject: subject, Predicate: "state", Value: "open"}}
+}
+
+// largeBatch is so large that HAProxy sends it through the backend that also has the watches.
+func largeBatch() []row {
+	rows := make([]row, 20)
+	for i := range rows {
+		rows[i] = row{Subject: fmt.Sprint("large ", i), Predicate: "note", Value: fmt.Sprint(strings.Repeat("a long note ", 80), i)}
+	}
+	return rows
+}
+
+// keepWatching holds a watch open until its node stops.
+func keepWatching(t *testing.T, url string) {
+	answer, err := http.Get(url + "/v1/watch")
+	must(t, err)
+	t.Cleanup(func() { _ = answer.Body.Close() })
+
+	if answer.StatusCode != http.StatusOK {
+		t.Fatalf("the watch is answered with %s", answer.Status)
+	}
+}
+
+// write lets all clients set the rows at once, and returns their replies by driver.
+func (c runningClients) write(rows []row) map[string]reply {
 	replies := make([]reply, len(c.drivers))
 	var all sync.WaitGroup
 	for i, d := range c.drivers {
 		all.Go(func() {
 			var err error
-			rows := []row{{Subject: subject, Predicate: "state", Value: "open"}}
-			replies[i], err = d.call(call{Do: "set", URL: c.url, Seed: assertion.Hash{byte(i + 1)}, Source: d.name, Rows: rows})
+			replies[i], err = d.call(call{Do: "set_many", URL: c.url, Seed: assertion.Hash{byte(i + 1)}, Source: d.name, Rows: rows})
 			if err != nil {
-				c.t.Errorf("%s, %s: %v", d.name, subject, err)
+				c.t.Errorf("%s, %s: %v", d.name, rows[0].Subject, err)
 			}
 		})
 	}
@@ -101,11 +126,11 @@ func (c runningClients) write(subject string) map[string]reply {
 }
 
 // mustStore checks that a write of each client is acknowledged, and that the cluster has it.
-func (c runningClients) mustStore(in *clustertest.Cluster, subject string) {
+func (c runningClients) mustStore(in *clustertest.Cluster, rows []row) {
 	c.t.Helper()
-	for driver, got := range c.write(subject) {
-		if len(got.Results) != 1 {
-			c.t.Fatalf("%s, %s: got %+v", driver, subject, got)
+	for driver, got := range c.write(rows) {
+		if len(got.Results) != len(rows) {
+			c.t.Fatalf("%s, %s: got %+v", driver, rows[0].Subject, got)
 		}
 		in.MustHold(in.Nodes[0], client.Consistency{}, []assertion.Hash{got.Results[0].Hash})
 	}
