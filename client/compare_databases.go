@@ -56,7 +56,7 @@ func (c *Client) compareDatabases(ctx context.Context, k call) error {
 	}
 
 	for _, node := range ready {
-		c.database.note(node.answer)
+		c.database.adopt(node.answer)
 		c.mustCompare.Store(false)
 	}
 	return nil

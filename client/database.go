@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 	"sync/atomic"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -19,10 +21,20 @@ func (d *ownDatabase) addTo(request *http.Request) {
 	}
 }
 
-// note learns the name from the first answer that has one. A node that cannot serve, or that does not know the
+// note learns the name from the first answer that has one. A node that cannot serve, or that has not accepted the
 // API key, may be a stray one, and must not keep a new client from the others.
-func (d *ownDatabase) note(answer *http.Response) {
-	if d.name.Load() != nil || answer.StatusCode >= http.StatusInternalServerError || answer.StatusCode == http.StatusUnauthorized {
+func (d *ownDatabase) note(path string, answer *http.Response) {
+	if needsKey(path) && answer.StatusCode < http.StatusInternalServerError && answer.StatusCode != http.StatusUnauthorized {
+		d.adopt(answer)
+	}
+}
+
+// needsKey reports whether a node that has API keys always demands one for a route.
+func needsKey(path string) bool { return strings.HasPrefix(path, "/v1/") && path != "/v1/health" }
+
+// adopt takes the name in an answer, unless the client has one.
+func (d *ownDatabase) adopt(answer *http.Response) {
+	if d.name.Load() != nil {
 		return
 	}
 	if name := answer.Header.Get(v1.HeaderDatabase); name != "" {
@@ -32,17 +44,17 @@ func (d *ownDatabase) note(answer *http.Response) {
 
 // otherDatabases chooses the error of a call that has met nodes of other databases.
 type otherDatabases struct {
-	refusal   *Error // the last of theirs
-	refusals  int
-	elsewhere error // the last failure of any other kind
+	refusal   *Error   // the last of theirs
+	refusedBy []string // the endpoints that have sent one
+	elsewhere error    // the last failure of any other kind
 }
 
 // report takes the failure of an attempt, and returns the error with which the call would end now.
 // A refusal by the client's own database says most, and silence says least.
-func (o *otherDatabases) report(failure error, hasPosition bool, endpoints int) error {
+func (o *otherDatabases) report(failure error, hasPosition bool, endpoints []string) error {
 	if refusal, ok := errors.AsType[*Error](failure); ok && refusal.Code == v1.CodeOtherDatabase {
 		o.refusal = refusal
-		o.refusals++
+		o.refusedBy = append(o.refusedBy, refusal.Endpoint)
 	} else {
 		o.elsewhere = failure
 	}
@@ -54,10 +66,20 @@ func (o *otherDatabases) report(failure error, hasPosition bool, endpoints int) 
 		return fmt.Errorf("%w; and %w", o.refusal, o.elsewhere)
 	case o.elsewhere != nil:
 		return o.elsewhere
-	case hasPosition && o.refusals >= endpoints:
+	case hasPosition && o.allRefused(endpoints):
 		return lostPosition(o.refusal)
 	}
 	return o.refusal
+}
+
+// allRefused is false while an endpoint has not been asked, as when the client passes over one that hung.
+func (o *otherDatabases) allRefused(endpoints []string) bool {
+	for _, endpoint := range endpoints {
+		if !slices.Contains(o.refusedBy, endpoint) {
+			return false
+		}
+	}
+	return true
 }
 
 // lostPosition is the error for a position when only other databases answer.

@@ -119,7 +119,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		return c.noAnswer(endpoint, pulse.why(err))
 	}
 	if k.anyNode {
-		c.database.note(resp)
+		c.database.note(k.path, resp)
 	}
 	c.seen.note(current, k.method, resp.Header)
 	c.form.note(resp.Header)

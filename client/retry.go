@@ -78,13 +78,16 @@ func (c *Client) do(ctx context.Context, k call, out any) (result error) {
 		if k.once && !untouched(err) {
 			return err
 		}
-		if !next.again || c.attempts == 1 || ctx.Err() != nil {
+		if !next.again || ctx.Err() != nil {
 			return err
 		}
 		if k.method == http.MethodGet && untouched(err) && !errors.Is(err, Code(v1.CodeOtherDatabase)) {
 			refused = err
 		}
-		err = cmp.Or(refused, others.report(err, k.hasPosition(), len(c.endpoints)))
+		err = cmp.Or(refused, others.report(err, k.hasPosition(), c.endpoints))
+		if c.attempts == 1 {
+			return err
+		}
 		if attempt >= c.attempts {
 			return c.gaveUp(err)
 		}

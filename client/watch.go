@@ -19,7 +19,10 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
-const feedPath = "/v1/feed"
+const (
+	feedPath  = "/v1/feed"
+	watchPath = "/v1/watch"
+)
 
 // Feed returns one page of changes after a position of the log, "" for its
 // beginning. A position that a restore has lost is refused with v1.CodeHistoryMismatch.
@@ -208,7 +211,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 	ctx, pulse := listen(ctx, w.client.patience(ctx, call{}), nil)
 	defer pulse.end()
 	w.query.Set("after", w.after)
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint+"/v1/watch?"+w.query.Encode(), nil)
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint+watchPath+"?"+w.query.Encode(), nil)
 	if err != nil {
 		return err
 	}
@@ -227,7 +230,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 	if err != nil {
 		return w.client.noAnswer(endpoint, pulse.why(err))
 	}
-	w.client.database.note(resp)
+	w.client.database.note(watchPath, resp)
 	resp.Body = pulse.leave(resp.Body, silence)
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {

@@ -5,9 +5,9 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import pytest
 
-from fake_node import Answer, FakeNodes
+from fake_node import HANG, Answer, FakeNodes, problem
 from nodes import STEMECTL, cluster, run
-from stemedb import APIError, Client, Memory
+from stemedb import APIError, Client, Memory, UnreachableError
 from test_conformance import Case, cases
 
 
@@ -42,6 +42,17 @@ def test_scripted_other_databases(fake: FakeNodes, case: Case) -> None:
     play(fake, case)
     sent = [each.headers.get("X-Stemedb-Database", "") for each in fake.requests]
     assert sent == [each["database"] for each in case["exchanges"]]
+
+
+def test_a_position_is_not_lost_while_a_node_is_skipped(fake: FakeNodes) -> None:
+    urls = fake.play(HANG, *[problem(503, "other_database")] * 5, nodes=2)
+    with Client(urls, attempts=2, timeout=1) as db:
+        with pytest.raises(UnreachableError):
+            db.feed(after="4")
+        with pytest.raises(APIError, match="other_database"):
+            db.feed(after="4")
+        with pytest.raises(APIError, match="end_of_script"):
+            next(db.watch(after="4"))
 
 
 def play(fake: FakeNodes, case: Case) -> None:

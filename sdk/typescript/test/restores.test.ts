@@ -75,3 +75,30 @@ for (const { name, attempts, calls, exchanges } of cases) {
     );
   });
 }
+
+const OTHER_DATABASE = JSON.stringify({ code: "other_database", status: 503 });
+
+test("a watch outlasts its timeout after a refusal by another database", async (t) => {
+  let requests = 0;
+  const url = await serve(t, (_, response) => {
+    requests++;
+    if (requests === 1) response.writeHead(503).end(OTHER_DATABASE);
+    if (requests > 2) response.writeHead(400).end(JSON.stringify({ code: "end_of_script", status: 400 }));
+  });
+  const db = new Client(url, { timeoutMs: 500 });
+  await check(db, { call: "watch", after: "4", error: "end_of_script" });
+});
+
+test("a position is not lost while a node is skipped", async (t) => {
+  let requests = 0;
+  const own = await serve(t, () => {});
+  const stray = await serve(t, (_, response) => {
+    if (++requests <= 5) response.writeHead(503).end(OTHER_DATABASE);
+    else response.writeHead(400).end(JSON.stringify({ code: "end_of_script", status: 400 }));
+  });
+  const db = new Client([own, stray], { attempts: 2 });
+  await assert.rejects(db.feed({ after: "4" }, { timeoutMs: 100 }), { code: "deadline_exceeded" });
+
+  await check(db, { call: "feed", after: "4", error: "other_database" });
+  await check(db, { call: "watch", after: "4", error: "end_of_script" });
+});

@@ -181,7 +181,7 @@ class Cluster:
             async with AsyncExitStack() as stack:
                 reply = await self._begin(stack, request, probe, call.stream)
                 if not self._database and not self.local:
-                    self._database = database_of(reply)
+                    self._database = database_of(call, reply)
                 self.seen.note(current, call.method, reply)
                 if reply.status // 100 != 2:
                     await self._raise_refusal(node, call, reply)

@@ -7,7 +7,7 @@ from functools import partial
 from typing import Any
 
 from ._cluster import Cluster, backoff, is_limited_everywhere, is_transient, place_of, retry_after
-from ._database import is_other_database, lost_position
+from ._database import WatchRefusals
 from ._http import CLUSTER_HEADER, MAX_ANSWER_BYTES, Call, read_json
 from ._seen import Place
 from ._tls import FirstRound
@@ -31,7 +31,7 @@ async def follow(
         call.cluster, query["after"] = call.cluster or now.cluster, now.log_index
     node, failures, pauses, asked = cluster.preferred, 0, 0, 0.0
     first_round, outage = FirstRound(cluster.size), WatchFailures()
-    refusals = 0  # by other databases, in a row
+    refusals = WatchRefusals(cluster.attempts, cluster.size)
     while True:
         limited = False
         hanging = partial(outage.warn, f"no answer from {node}")
@@ -43,7 +43,7 @@ async def follow(
             ):
                 first_round.answered = True
                 answered()
-                refusals = 0
+                refusals.clear()
                 outage.note_opened()
                 call.cluster = call.cluster or reply.headers.get(CLUSTER_HEADER, "")
                 async for event in events:
@@ -59,9 +59,7 @@ async def follow(
             if not is_transient(error):
                 raise
             first_round.raise_if_hopeless(error)
-            refusals = refusals + 1 if is_other_database(error) else 0
-            if isinstance(error, APIError) and refusals >= max(cluster.attempts, cluster.size):
-                raise lost_position(error) from None
+            refusals.note(error)
             outage.note_ended(error)
             asked = max(asked, retry_after(error))
             limited = is_limited_everywhere(error)

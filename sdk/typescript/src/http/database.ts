@@ -13,10 +13,11 @@ export class OwnDatabase {
   }
 
   /**
-   * Learns the name from the first answer that has one. A node that cannot serve, or that does not know the API key,
+   * Learns the name from the first answer that has one. A node that cannot serve, or that has not accepted the API key,
    * may be a stray one, and must not keep a new client from the others.
    */
-  note(answer: Headers | undefined, refusal?: ApiError): void {
+  note(path: string, answer: Headers | undefined, refusal?: ApiError): void {
+    if (!path.startsWith("/v1/") || path === "/v1/health") return; // these may need no key
     if (refusal && (refusal.status >= 500 || refusal.status === 401)) return;
     this.#name ||= answer?.get(DATABASE_HEADER) ?? null;
   }
@@ -25,7 +26,8 @@ export class OwnDatabase {
 /** Chooses the error of a call that has met nodes of other databases. */
 export class OtherDatabases {
   #refusal?: ApiError;
-  #refusals = 0;
+  /** The nodes that have refused. One may do so repeatedly while another is skipped. */
+  readonly #refusedBy = new Set<string>();
   /** The last failure of any other kind. */
   #elsewhere?: unknown;
 
@@ -42,7 +44,7 @@ export class OtherDatabases {
   report(failure: unknown): unknown {
     if (isOtherDatabase(failure)) {
       this.#refusal = failure;
-      this.#refusals++;
+      this.#refusedBy.add(failure.endpoint);
     } else {
       this.#elsewhere = failure;
     }
@@ -50,11 +52,40 @@ export class OtherDatabases {
     const refusal = this.#refusal;
     if (!refusal || this.#elsewhere instanceof ApiError) return this.#elsewhere;
     if (this.#elsewhere) return Object.assign(refusal, { cause: this.#elsewhere });
-    if (!this.hasPosition || this.#refusals < this.nodes) return refusal;
-
-    const { detail, fix } = refusal.problem;
-    return new ApiError({ status: 409, code: "history_mismatch", detail, fix }, refusal.endpoint);
+    return this.hasPosition && this.#refusedBy.size >= this.nodes ? lostPosition(refusal) : refusal;
   }
+}
+
+/** The connections of a watch that other databases have refused in a row, over any number of calls. */
+export class WatchRefusals {
+  /** The node of each refusal. */
+  #refusedBy: string[] = [];
+
+  constructor(
+    private readonly attempts: number,
+    private readonly nodes: number,
+  ) {}
+
+  /** Takes the failure of a connection, and throws once the database seems to be replaced. */
+  note(failure: unknown): void {
+    if (!isOtherDatabase(failure)) {
+      this.clear();
+      return;
+    }
+
+    this.#refusedBy.push(failure.endpoint);
+    const allRefused = new Set(this.#refusedBy).size >= this.nodes;
+    if (allRefused && this.#refusedBy.length >= this.attempts) throw lostPosition(failure);
+  }
+
+  clear(): void {
+    this.#refusedBy = [];
+  }
+}
+
+/** The error for a position when only other databases answer. */
+function lostPosition({ problem: { detail, fix }, endpoint }: ApiError): ApiError {
+  return new ApiError({ status: 409, code: "history_mismatch", detail, fix }, endpoint);
 }
 
 export function isOtherDatabase(failure: unknown): failure is ApiError {

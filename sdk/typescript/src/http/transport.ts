@@ -80,13 +80,13 @@ export class Transport {
   readonly endpoints: Endpoints;
   readonly seen: Seen;
   readonly warnings: Warnings;
+  readonly attempts: number;
   readonly #credits: RetryCredits;
   readonly #database: OwnDatabase;
   readonly #scope?: string;
   readonly #check?: Check;
   readonly #options: TransportOptions;
   readonly #fetch: typeof fetch;
-  readonly #attempts: number;
 
   constructor(
     urls: string | readonly string[],
@@ -102,8 +102,8 @@ export class Transport {
     this.#check = view?.check;
     this.#options = options;
     this.#fetch = view ? view.of.#fetch : (options.fetch ?? defaultFetch());
-    this.#attempts = options.attempts ?? ATTEMPTS_PER_NODE * this.endpoints.urls.length;
-    if (!(this.#attempts >= 1)) refuse("invalid_option", "attempts", "must be at least 1");
+    this.attempts = options.attempts ?? ATTEMPTS_PER_NODE * this.endpoints.urls.length;
+    if (!(this.attempts >= 1)) refuse("invalid_option", "attempts", "must be at least 1");
     // fetch would refuse such a key too, but with the secret in its message.
     if (/[^ -~]/.test(options.apiKey?.trim() ?? "")) refuse("invalid_option", "apiKey", "must be printable ASCII");
   }
@@ -211,7 +211,7 @@ export class Transport {
         if (refusal) answered = true;
         if (isTlsFailure(error)) tlsFailure = error;
         if (tlsFailure && !answered && failures === this.endpoints.urls.length) throw tlsFailure;
-        if (failures >= this.#attempts) throw refusedRead ?? progress.lastFailure;
+        if (failures >= this.attempts) throw refusedRead ?? progress.lastFailure;
 
         const limited = isLimitedEverywhere(error);
         askedMs = Math.max(askedMs, askedPauseMs(error));
@@ -229,7 +229,7 @@ export class Transport {
             failures++;
             endpoint = this.endpoints.after(endpoint);
           }
-          if (failures >= this.#attempts) throw refusal;
+          if (failures >= this.attempts) throw refusal;
           await sleep(creditPauseMs(askedPauseMs(refusal)), progress.signal);
           paused = true;
         }
@@ -280,14 +280,14 @@ export class Transport {
     const { current } = this.seen;
     try {
       const headers = await exchange.send(this.#fetch, call.path + queryString(call.query), init);
-      this.#database.note(headers);
+      this.#database.note(call.path, headers);
       const answer = await read(exchange, headers, progress.deadline);
       this.seen.note(current, call.method ?? "GET", headers);
       this.endpoints.answered(endpoint);
       return answer;
     } catch (error) {
       exchange.close();
-      if (error instanceof ApiError) this.#database.note(exchange.headers, error);
+      if (error instanceof ApiError) this.#database.note(call.path, exchange.headers, error);
       const hung = exchange.hung || progress.signal.reason?.code === "deadline_exceeded";
       const timedOut = hung || progress.signal.reason?.name === "TimeoutError"; // as by AbortSignal.timeout()
       if (timedOut && needsRoom(call)) this.endpoints.window(endpoint).silent();
@@ -331,7 +331,7 @@ export class Transport {
   /** A hanging node looks like a slow one, so each attempt only gets its share of the remaining time. */
   #patienceMs(call: Call, deadline: Deadline): number {
     const uploadMs = call.body ? utf8ToBytes(call.body).length / UPLOAD_BYTES_PER_MS : 0;
-    const shares = call.once || this.#attempts === 1 ? 1 : this.endpoints.attemptsToHealthy();
+    const shares = call.once || this.attempts === 1 ? 1 : this.endpoints.attemptsToHealthy();
     const longest = LONGEST_SILENCE_MS / shares + uploadMs;
     if (shares === 1) return longest;
 
@@ -373,10 +373,10 @@ function isSlow({ method = "GET", path, query = {} }: Call): boolean {
   return ["GET /v1/export", "POST /v1/erasures"].includes(`${method.toUpperCase()} ${path}`);
 }
 
-/** Whether the caller has named a place in the log of one cluster. */
+/** Whether the caller has named a place in the log of one cluster. A watch counts its refusals itself. */
 function hasPosition({ path, query }: Call): boolean {
   const { after, cluster_id }: { after?: unknown; cluster_id?: unknown } = query ?? {};
-  return path === "/v1/watch" || (path === "/v1/feed" && after !== undefined) || Boolean(cluster_id);
+  return (path === "/v1/feed" && after !== undefined) || Boolean(cluster_id);
 }
 
 async function headersOnly(exchange: Exchange, headers: Headers): Promise<Headers> {

@@ -2,6 +2,7 @@ import { createParser, type EventSourceMessage } from "eventsource-parser";
 import { ApiError, StemeDBError } from "../errors.js";
 import { sleep } from "../sleep.js";
 import type { Query, Schemas } from "../types.js";
+import { WatchRefusals } from "./database.js";
 import { MAX_ANSWER_BYTES } from "./exchange.js";
 import { askedPauseMs, isTlsFailure, isTransient, pauseMs } from "./retry.js";
 import { CLUSTER_HEADER, type Place } from "./seen.js";
@@ -57,8 +58,10 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
   let connected = false;
   let openedAt: number;
   let hanging: ReturnType<typeof setTimeout> | undefined;
+  const refusals = new WatchRefusals(transport.attempts, transport.endpoints.urls.length);
   const onOpen = (headers: Headers) => {
     connected = true;
+    refusals.clear();
     openedAt = performance.now();
     clearTimeout(hanging);
     cluster ||= headers.get(CLUSTER_HEADER) ?? undefined;
@@ -75,6 +78,7 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
     let hasEvent = false;
     let reason: unknown;
     const onFailure = (error: unknown) => {
+      refusals.note(error);
       reason = error;
       warn(error);
     };
@@ -94,7 +98,6 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
     } catch (error) {
       const failure = error instanceof StemeDBError && error.code === "deadline_exceeded" ? error.cause : error;
       if (failure === error && !isTransient(error)) throw error;
-      if (failure instanceof ApiError && failure.code === "history_mismatch") throw failure; // the database was replaced
       if (!connected && isTlsFailure(error)) throw error;
       reason = error;
       if (failure instanceof ApiError) {
