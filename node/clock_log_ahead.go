@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/raftlog"
 )
 
 // If the cluster's clock was ahead and has been corrected, the log's time stands still until real time has caught up.
@@ -16,7 +17,9 @@ import (
 // logAhead returns by how many seconds the log's time is ahead of the cluster's clock, or 0. While that is more
 // than clockBound, soundUntil is the latest time that a sound commit can have, and otherwise it is 0.
 func (c *clusterClock) logAhead(logTime uint64) (seconds, soundUntil uint64) {
-	now := uint64(max(c.correctedNow().Unix(), 1))
+	// The leader's clock may be clockBound ahead of the cluster's time, so this node's own error must not be added.
+	own := c.cfg.Now()
+	now := uint64(max(own.Add(-c.judgeClock(own).ahead).Unix(), 1))
 	seconds = logTime - min(logTime, now)
 	if seconds <= uint64(clockBound/time.Second) {
 		return seconds, 0
@@ -32,11 +35,17 @@ func (c *clusterClock) logAhead(logTime uint64) (seconds, soundUntil uint64) {
 
 // watchLogTime notices when the log's time gets ahead of the clock, and when that ends.
 func (c *clusterClock) watchLogTime() {
-	seconds, soundUntil := c.logAhead(c.committedAt())
+	logTime := c.committedAt()
+	seconds, soundUntil := c.logAhead(logTime)
 	isAhead := soundUntil != 0
-	if !isAhead {
+
+	// After a restart, the state may still lack the entries that were found to be ahead.
+	hasThoseEntries := logTime > c.logAheadSince.Load()+uint64(clockBound/time.Second)
+	if !isAhead && hasThoseEntries {
 		c.logAheadSince.Store(0)
 	}
+	c.saveLogAhead()
+
 	if c.toldLogAhead.Swap(isAhead) == isAhead {
 		return
 	}
@@ -46,6 +55,33 @@ func (c *clusterClock) watchLogTime() {
 	} else {
 		c.log.Info("the log's time is no longer ahead of the clock")
 	}
+}
+
+// loadLogAhead reads when an earlier process found the log's time to be ahead. Otherwise the commits whose wrong
+// dates have come since then would count as sound.
+func (c *clusterClock) loadLogAhead() {
+	since, err := c.logs.GetUint64([]byte(raftlog.KeyLogAhead))
+	if err != nil {
+		c.log.Warn("cannot read since when the log's time is ahead of the clock", "error", err)
+		return
+	}
+
+	c.logAheadSince.Store(since)
+	c.savedLogAheadSince.Store(since)
+}
+
+// saveLogAhead stores logAheadSince if it has changed. If that fails, the next call tries again.
+func (c *clusterClock) saveLogAhead() {
+	since := c.logAheadSince.Load()
+	if since == c.savedLogAheadSince.Load() {
+		return
+	}
+
+	if err := c.logs.SetUint64([]byte(raftlog.KeyLogAhead), since); err != nil {
+		c.log.Warn("cannot store since when the log's time is ahead of the clock", "error", err)
+		return
+	}
+	c.savedLogAheadSince.Store(since)
 }
 
 // checkCommitTime returns ErrLogAhead if the commit times in a view do not tell what was committed by a time.

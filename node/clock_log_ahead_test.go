@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
@@ -97,9 +99,54 @@ func TestNoCommitBecomesSoundAfterClocksWereAheadForLong(t *testing.T) {
 		later := write(t, c.leader(), 100, 1)[0]
 
 		time.Sleep(15 * time.Second)
+		c.halt(0)
+		c.start(0)
+		c.leader()
 		for _, n := range c.up() {
 			if _, err := knows(t, n, uint64(time.Now().Unix())-10, later); !errors.Is(err, cluster.ErrLogAhead) {
 				t.Errorf("%s: %v, want ErrLogAhead", n.id, err)
+			}
+		}
+
+		time.Sleep(time.Minute)
+		for _, n := range c.up() {
+			if since, err := n.storage.logs.GetUint64([]byte(raftlog.KeyLogAhead)); since != 0 || err != nil {
+				t.Errorf("%s: real time has caught up, and %d is still stored (%v)", n.id, since, err)
+			}
+		}
+	})
+}
+
+func TestAStateThatIsBehindDoesNotEndTheLogBeingAhead(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		c, _ := startSkewed(t, 0)
+		clock := &c.nodes[0].clock
+		found := clock.committedAt() + 1
+		clock.logAheadSince.Store(found)
+
+		clock.watchLogTime()
+		if since := clock.logAheadSince.Load(); since != found {
+			t.Errorf("the log is ahead since %d, want %d", since, found)
+		}
+	})
+}
+
+func TestClocksThatAreNotFarOffNeverPutTheLogAhead(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		c, skews := startSkewed(t, 0, 0, 0)
+		leader := slices.Index(c.nodes, c.leader())
+		skews[leader].Store(int64(6 * time.Second))
+		skews[(leader+1)%3].Store(int64(-6 * time.Second))
+		time.Sleep(3 * clockInterval)
+
+		before := write(t, c.leader(), 0, 1)[0]
+		at := c.leader().clock.committedAt()
+		time.Sleep(2 * time.Second)
+		write(t, c.leader(), 1, 1)
+
+		for _, n := range c.up() {
+			if known, err := knows(t, n, at, before); !known {
+				t.Errorf("%s does not know a write at its time: %v", n.id, err)
 			}
 		}
 	})

@@ -126,7 +126,8 @@ func (c *peerClocks) ahead(id string, now time.Time) (ahead time.Duration, known
 // the cluster's time. It does not refuse them, since a wrong clock alone must not cost the quorum.
 type clusterClock struct {
 	*nodeInfo
-	fsm *fsm.FSM
+	fsm  *fsm.FSM
+	logs raft.StableStore
 
 	consensus *consensusState
 	peers     *peerDirectory
@@ -141,7 +142,9 @@ type clusterClock struct {
 	clocks peerClocks
 	// logAheadSince is when this node found the log's time to be ahead of the clock, in unix seconds, or 0 while it is not.
 	logAheadSince atomic.Uint64
-	toldLogAhead  atomic.Bool
+	// savedLogAheadSince is what the stable store has of it.
+	savedLogAheadSince atomic.Uint64
+	toldLogAhead       atomic.Bool
 }
 
 // judgeClock judges this node's clock, which says now.
@@ -185,11 +188,6 @@ func (c *clusterClock) unixNow() uint64 { return uint64(max(c.commonTime().Unix(
 // clock, or of the cluster if that is far from it.
 func (c *clusterClock) commonTime() time.Time {
 	c.checkClocksOnce()
-	return c.correctedNow()
-}
-
-// correctedNow is commonTime by what is known of the other clocks. It never waits.
-func (c *clusterClock) correctedNow() time.Time {
 	now := c.cfg.Now()
 	if v := c.judgeClock(now); v.far() {
 		return now.Add(-v.ahead)

@@ -110,6 +110,7 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.wireObservers()
+	n.clock.loadLogAhead()
 	n.wireReadsAndWrites()
 	n.wireLeadership()
 	n.wireMembership()

@@ -137,7 +137,8 @@ func (n *Node) wireObservers() {
 		keptLog: &n.keptLog, lag: &n.lag,
 	}
 	n.clock = clusterClock{
-		nodeInfo: n.nodeInfo, fsm: n.storage.fsm, consensus: &n.consensus, peers: &n.peers, syncs: &n.syncs, links: &n.links,
+		nodeInfo: n.nodeInfo, fsm: n.storage.fsm, logs: n.storage.logs, consensus: &n.consensus, peers: &n.peers, syncs: &n.syncs,
+		links: &n.links,
 	}
 	n.readIndex.confirmer = n.readIndex.newLeadershipCheck()
 	n.readRounds.round = n.readIndex.fetchReadIndex

@@ -19,11 +19,13 @@ const (
 	KeyOwes       = "StemeDBOwes"    // entries that it acknowledged and no longer has
 	KeyRestoredBy = "RestoredBy"     // the restore that created the log
 	keyPurged     = "StemeDBPurged"  // the files hold no trace of entries up to this one
+
+	KeyLogAhead = "StemeDBLogAhead" // when the member found the log's time to be ahead of the clock
 )
 
 // The two stores encode numbers differently.
 var (
-	numberKeys = []string{KeyTerm, KeyVoteTerm, KeyStarts, keyPurged}
+	numberKeys = []string{KeyTerm, KeyVoteTerm, KeyStarts, keyPurged, KeyLogAhead}
 	textKeys   = []string{KeyVote, KeyMember, KeyPromise, KeyOwes, KeyRestoredBy}
 )
 
