@@ -23,6 +23,9 @@ import (
 //
 // The second line also results if the clock was right at 900 and behind afterwards, and a restore up to 120 would then
 // bring back what it is meant to undo. Only the operator knows, so the last two are refused with the indexes to choose from.
+//
+// If the log ends with 900, only a clock outside it can show that this date had not come: that of a manifest, or of
+// this machine. Such a clock may itself be behind, so it counts only if it shows a time that the log has jumped over.
 
 // ErrDoubtfulTime means that a time does not name one point of the log.
 var ErrDoubtfulTime = errors.New("the log's dates are out of order, as after a clock was wrong")
@@ -44,6 +47,8 @@ type timeSearch struct {
 	target uint64
 	// read is the newest index that it has got.
 	read uint64
+	// lastBefore is the latest date that is known of the entries before firstAfter.
+	lastBefore uint64
 	// firstAfter is the first entry that is dated after the target. inFull says that a full backup ends with it, so
 	// that the dates just before it are not known.
 	firstAfter datedEntry
@@ -61,7 +66,9 @@ func (s *timeSearch) command(e datedEntry) {
 	switch found := s.firstAfter.index != 0; {
 	case !found && e.at > s.target:
 		s.firstAfter = e
-	case found && e.at <= s.target && e.index > s.firstAfter.index:
+	case !found:
+		s.lastBefore = max(s.lastBefore, e.at)
+	case e.at <= s.target && e.index > s.firstAfter.index:
 		s.hidden = e
 	}
 }
@@ -70,6 +77,13 @@ func (s *timeSearch) command(e datedEntry) {
 func (s *timeSearch) clock(index, at uint64) {
 	if s.wrongThrough == 0 && index >= s.firstAfter.index && at+clockSlack < s.firstAfter.at {
 		s.wrongThrough = index
+	}
+}
+
+// outsideClock is like clock for one that has dated no command.
+func (s *timeSearch) outsideClock(index uint64, shown time.Time) {
+	if at := uint64(max(shown.Unix(), 0)); at >= s.lastBefore {
+		s.clock(index, at)
 	}
 }
 
@@ -84,7 +98,7 @@ func (s *timeSearch) backup(ctx context.Context, f backup.Found) (err error) {
 		s.firstAfter, s.inFull = datedEntry{m.Index, m.CommittedAt}, true
 	}
 
-	s.clock(m.Index, uint64(max(m.Timestamp.Unix(), 0)))
+	s.outsideClock(m.Index, m.Timestamp)
 	return err
 }
 
@@ -124,14 +138,24 @@ func (s *timeSearch) doubt() error {
 // checkTime returns ErrDoubtfulTime unless the time of a request names one point in the history of a backup. It reads
 // all later log backups, because a manifest does not show that a clock went back once real time has caught up.
 func (r *RestoreRequest) checkTime(ctx context.Context, all []backup.Found, history *backup.Metadata, now time.Time) error {
-	later := slices.DeleteFunc(slices.Clone(all), func(f backup.Found) bool {
+	s := timeSearch{target: r.Target.Time}
+	var later []backup.Found
+	for _, f := range all {
 		m := f.Metadata
-		return m == nil || m.ClusterID != history.ClusterID || m.Contradicts(history) || m.CommittedAt <= r.Target.Time
-	})
+		if m == nil || m.ClusterID != history.ClusterID || m.Contradicts(history) {
+			continue
+		}
+
+		if m.CommittedAt > s.target {
+			later = append(later, f)
+		} else {
+			s.lastBefore = max(s.lastBefore, m.CommittedAt)
+		}
+	}
+
 	begin := func(f backup.Found) uint64 { return cmp.Or(f.Metadata.FirstIndex, f.Metadata.Index+1) }
 	slices.SortStableFunc(later, func(a, b backup.Found) int { return cmp.Compare(begin(a), begin(b)) })
 
-	s := timeSearch{target: r.Target.Time}
 	end := uint64(0)
 	for _, f := range later {
 		err := s.backup(ctx, f)
@@ -144,7 +168,7 @@ func (r *RestoreRequest) checkTime(ctx context.Context, all []backup.Found, hist
 		end = max(end, f.Metadata.Index)
 	}
 
-	s.clock(end, uint64(max(now.Unix(), 0)))
+	s.outsideClock(end, now)
 	return s.doubt()
 }
 

@@ -92,6 +92,29 @@ func TestADateThatHasNotComeIsInDoubt(t *testing.T) {
 	}
 }
 
+func TestASlowClockOutsideTheLogPutsNoTimeInDoubt(t *testing.T) {
+	const slow, right = 1050, 2000
+	for name, tc := range map[string]struct {
+		manifest, now int64
+		first         uint64 // of the log backup, which follows a full one
+	}{
+		"the node that served the backup":   {slow, right, 2},
+		"the machine that restores":         {right, slow, 2},
+		"the time lies between two backups": {slow, slow, 3},
+	} {
+		logs, dir := dated(1100, 1400, 1500), t.TempDir()
+		taken(t, dir, logs[:tc.first-1], 0, nil)
+		taken(t, dir, logs, tc.first, func(m *backup.Metadata) { m.Timestamp = time.Unix(tc.manifest, 0).UTC() })
+		all, err := backup.List(t.Context(), backup.Folder(dir))
+		succeed(t, err)
+
+		r := RestoreRequest{Target: backup.Target{Time: 1150}}
+		if err := r.checkTime(t.Context(), all, all[0].Metadata, time.Unix(tc.now, 0)); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
 func TestATimeWithoutDoubtDividesTheCommands(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		times := rapid.SliceOf(rapid.Uint64Range(1, 40)).Draw(t, "times")
