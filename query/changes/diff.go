@@ -40,7 +40,7 @@ type DiffRequest struct {
 	Lens     lens.Lens
 	From, To uint64
 	// FromIndex and ToIndex, if not 0, choose a state along AxisKnown by a log index. From or To then only says at
-	// what time its answers are read.
+	// what time its answers are read. A ToIndex inside a finished publication moves to its end, and the response has it as its Index.
 	FromIndex, ToIndex uint64
 	// Import, if not nil, takes the place of both times: the diff has what that import changed, along AxisKnown.
 	Import *assertion.Hash
@@ -81,17 +81,20 @@ func Diff(ctx context.Context, e *query.Engine, o query.Options, d DiffRequest) 
 		err = d.withImport(ctx, e, o, compare)
 		return out, err
 	}
-	after, closeAfter, err := diffState{param: "to", at: d.To, index: d.ToIndex, past: d.Axis == AxisKnown && !d.ToPresent}.open(ctx, e, o)
+	to := diffState{param: "to", at: d.To, index: d.ToIndex, past: d.Axis == AxisKnown && !d.ToPresent, later: true}
+	after, closeAfter, err := to.open(ctx, e, o)
 	if err != nil {
 		return out, err
 	}
+	d.ToIndex = to.index
 	defer func() { err = errors.Join(err, closeAfter()) }()
 	before := after
 	before.At = d.From
 	if d.Axis == AxisKnown {
 		demand.Waive(ctx, demand.Truth) // a model that is learnt now would change only the later answers
 		var closeBefore func() error
-		before, closeBefore, err = diffState{param: "from", at: d.From, index: d.FromIndex, past: true}.open(ctx, e, o)
+		from := diffState{param: "from", at: d.From, index: d.FromIndex, past: true}
+		before, closeBefore, err = from.open(ctx, e, o)
 		if err != nil {
 			return out, err
 		}
@@ -111,7 +114,7 @@ func Diff(ctx context.Context, e *query.Engine, o query.Options, d DiffRequest) 
 
 func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, error) {
 	out := &v1.DiffResponse{Subject: d.Filter.Subject, From: d.From, To: d.To, Axis: d.Axis, Lens: d.Lens.Name(),
-		Questions: []v1.QuestionDiff{}, Index: after.Index()}
+		Questions: []v1.QuestionDiff{}, Index: cmp.Or(d.ToIndex, after.Index())}
 	if d.Filter.SubjectPrefix {
 		out.Subject += "*"
 	}

@@ -17,10 +17,13 @@ type diffState struct {
 	// It ends with a log index, if that is not 0. Otherwise it is what was known at that time if past, or else the present.
 	index uint64
 	past  bool
+	// later says that it is the later state, whose index open moves to the end of a publication. The earlier one stays,
+	// so that no diff passes over a publication that its client has not seen.
+	later bool
 }
 
 // open returns a Reader of the state, and what closes it.
-func (s diffState) open(ctx context.Context, e *query.Engine, o query.Options) (_ query.Reader, closeIt func() error, _ error) {
+func (s *diffState) open(ctx context.Context, e *query.Engine, o query.Options) (_ query.Reader, closeIt func() error, _ error) {
 	o.At = s.at
 	if s.index != 0 {
 		o.Consistency.After = s.index
@@ -37,6 +40,13 @@ func (s diffState) open(ctx context.Context, e *query.Engine, o query.Options) (
 		return r, r.View.Close, nil
 	}
 
+	if s.later {
+		s.index, err = afterPublication(r.View, s.index)
+		if err != nil {
+			return r, nil, errors.Join(err, r.View.Close())
+		}
+	}
+
 	past := r.AtIndex(s.index)
 	return past, func() error { return errors.Join(past.Whole.Close(), r.View.Close()) }, nil
 }
@@ -47,4 +57,32 @@ func InTimeField(param string, err error) error {
 		return fault.InField(param, err)
 	}
 	return err
+}
+
+// afterPublication moves a log index that lies inside a finished publication to its end. The last slices may have
+// no event, so a client that follows the feed could not name that index.
+func afterPublication(view query.View, index uint64) (uint64, error) {
+	for index <= view.PublishedThrough() {
+		published, err := view.PublishedThroughAt(index)
+		if err != nil || published == index {
+			return index, err
+		}
+
+		first, last := index+1, view.Applied().Index
+		for first < last {
+			middle := first + (last-first)/2
+			published, err := view.PublishedThroughAt(middle)
+			if err != nil {
+				return 0, err
+			}
+
+			if published < index {
+				first = middle + 1
+			} else {
+				last = middle
+			}
+		}
+		index = first // where the next publication may have begun
+	}
+	return index, nil
 }

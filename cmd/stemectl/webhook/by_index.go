@@ -50,12 +50,13 @@ func (r *Relay) stepOver(ctx context.Context, e *v1.Event) error {
 		return err
 	}
 
+	page, err := r.Cluster.Feed(ctx, e.Position, eventsPerStep, r.sameCluster())
+	if err != nil {
+		return err
+	}
+
 	last := position
-	if r.logEnd > position.Index+eventsPerStep {
-		page, err := r.Cluster.Feed(ctx, e.Position, eventsPerStep, r.sameCluster())
-		if err != nil {
-			return err
-		}
+	if page.More {
 		last, err = v1.ParsePosition(page.Next)
 		if err != nil {
 			return err

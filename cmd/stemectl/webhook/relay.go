@@ -43,8 +43,9 @@ type Relay struct {
 
 	state   state
 	periods periods
-	// logEnd is the log index that the cluster had reached at the last diff.
-	logEnd uint64
+	// stepEnd is the log index that the diff of the current step has reached, or 0. It lies behind that of the step
+	// if an import ends there.
+	stepEnd uint64
 	// toldOfExpiry says that the Log has heard of expired history.
 	toldOfExpiry bool
 }

@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -65,5 +66,33 @@ func TestAnInterruptedSecondSkipsOnlyWhatWasPosted(t *testing.T) {
 		if err != nil || !slices.Equal(posted, c.want) {
 			t.Errorf("of %v, it posted %v (%v), want %v", c.changed, posted, err, c.want)
 		}
+	}
+}
+
+func TestAStepGoesOnWhereTheLastDiffHasEnded(t *testing.T) {
+	const importEnd = 9
+	var asked []string
+	routes := http.NewServeMux()
+	routes.HandleFunc("GET /v1/diff", func(w http.ResponseWriter, r *http.Request) {
+		asked = append(asked, r.FormValue("from_index")+"-"+r.FormValue("to_index"))
+		to, _ := strconv.ParseUint(r.FormValue("to_index"), 10, 64)
+		w.Header().Set("Content-Type", v1.MediaJSON)
+		json.NewEncoder(w).Encode(v1.DiffResponse{Index: max(to, importEnd)})
+	})
+	server := httptest.NewServer(routes)
+	defer server.Close()
+	cluster, err := client.New([]string{server.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	relay := Relay{Cluster: cluster, StateFile: filepath.Join(t.TempDir(), "state"), Log: io.Discard}
+	for _, index := range []uint64{5, 12, 13} {
+		if err := relay.step(t.Context(), index-1, indexStep{Index: index}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want := []string{"4-5", "9-12", "12-13"}; !slices.Equal(asked, want) {
+		t.Errorf("it asked for %v, want %v", asked, want)
 	}
 }

@@ -18,6 +18,7 @@ var errOtherChanges = errors.New("the changes of the second are not those that w
 
 // second posts the changes of one second, or of the saved step. position is where the log stands then.
 func (r *Relay) second(ctx context.Context, at uint64, position string) error {
+	r.stepEnd = 0
 	err := r.postRemaining(ctx, at, position)
 	if errors.Is(err, errOtherChanges) {
 		r.state.Posted = 0
@@ -28,7 +29,7 @@ func (r *Relay) second(ctx context.Context, at uint64, position string) error {
 	}
 
 	wentBack := at < r.state.Through
-	r.state = state{ClusterID: r.state.ClusterID, Position: r.state.Position, Through: at, Index: r.state.stepIndex()}
+	r.state = state{ClusterID: r.state.ClusterID, Position: r.state.Position, Through: at, Index: max(r.state.stepIndex(), r.stepEnd)}
 	if err := r.state.save(r.StateFile); err != nil {
 		return err
 	}
@@ -117,7 +118,10 @@ func (r *Relay) diff(ctx context.Context, q client.Query, at uint64, visit func(
 			return err
 		}
 
-		r.logEnd = diff.Index
+		if to.Index != 0 { // an import that has ended between two pages is left to the next step
+			r.stepEnd = min(cmp.Or(r.stepEnd, diff.Index), diff.Index)
+		}
+
 		switch {
 		case diff.Expired && !r.toldOfExpiry:
 			fmt.Fprintf(r.Log, "after position %s some history has expired: such a question is posted again from its horizon on\n", r.state.Position)
