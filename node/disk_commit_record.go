@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/sync/convergence"
 )
 
 // commitRecordingFSM records on disk that entries are committed before it applies them, so that a restart knows
@@ -14,6 +15,7 @@ import (
 type commitRecordingFSM struct {
 	*fsm.FSM
 	committed   *raftlog.Committed
+	stopwatch   *convergence.Stopwatch
 	timed       bool   // responses tell when their entry was committed
 	beforeApply func() // nil outside tests
 }
@@ -31,14 +33,16 @@ func (f commitRecordingFSM) ApplyBatch(logs []*raft.Log) []any {
 	if f.beforeApply != nil {
 		f.beforeApply()
 	}
+
+	began := time.Now()
 	f.committed.Note(logs[len(logs)-1].Index)
-	if !f.timed {
-		return f.FSM.ApplyBatch(logs)
-	}
-	now := time.Now()
 	responses := f.FSM.ApplyBatch(logs)
-	for i, response := range responses {
-		responses[i] = timedResponse{response, now}
+	f.stopwatch.Applied(f.AppliedIndex(), time.Since(began))
+
+	if f.timed {
+		for i, response := range responses {
+			responses[i] = timedResponse{response, began}
+		}
 	}
 	return responses
 }

@@ -125,12 +125,13 @@ type services struct {
 	raft         *raft.Raft
 	followers    *catchup.Followers // how far the leader's transfers to members that are behind have come
 	gossip       *gossip.Gossip
-	tracker      *convergence.Tracker // the indexes and digests that the nodes report
-	roster       *health.Roster       // which members answer, and what they say of their health
-	acts         *acts.Recorder       // the audit records of administrative acts
-	backups      *jobs.Backups        // the scheduled backups
-	leadership   chan bool            // from raft: this node gained or lost leadership
-	leaderWatch  *broadcast           // wakes whoever waits for news of a leader
+	tracker      *convergence.Tracker   // the indexes and digests that the nodes report
+	stopwatch    *convergence.Stopwatch // how long commits take to reach all nodes
+	roster       *health.Roster         // which members answer, and what they say of their health
+	acts         *acts.Recorder         // the audit records of administrative acts
+	backups      *jobs.Backups          // the scheduled backups
+	leadership   chan bool              // from raft: this node gained or lost leadership
+	leaderWatch  *broadcast             // wakes whoever waits for news of a leader
 }
 
 // Start opens the data directory, listens, starts raft and gossip, and begins

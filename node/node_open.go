@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/floor"
+	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/sync/convergence"
@@ -167,10 +168,14 @@ func (n *Node) startRaft() error {
 	if err != nil {
 		return fmt.Errorf("cache the raft log: %w", err)
 	}
+	n.stopwatch, err = convergence.NewStopwatch(time.Now, n.cfg.Registerer)
+	if err != nil {
+		return err
+	}
 	n.raftNet = n.transport.RaftTransport(conf.Logger, n.rules(cached))
 	n.wireForRaft()
 	n.storage.disk.Start() // raft may write its term before it has started
-	n.raft, err = raft.NewRaft(conf, commitRecordingFSM{n.storage.fsm, n.storage.committed, n.cfg.Tracer != nil, n.cfg.beforeApply}, cached, log, n.storage.fsm.SnapshotStore(), contactRecorder{&n.snapshotGuard, n.roster})
+	n.raft, err = raft.NewRaft(conf, commitRecordingFSM{n.storage.fsm, n.storage.committed, n.stopwatch, n.cfg.Tracer != nil, n.cfg.beforeApply}, cached, log, n.storage.fsm.SnapshotStore(), contactRecorder{&n.snapshotGuard, n.roster})
 	if err != nil {
 		return fmt.Errorf("start raft: %w", err)
 	}
@@ -187,7 +192,7 @@ func (n *Node) startRaft() error {
 func (n *Node) startSync() (err error) {
 	n.tracker, err = convergence.New(convergence.Config{
 		DigestAt: n.storage.fsm.DigestAt, Gaps: n.storage.fsm.Gaps, Now: n.cfg.Now, Interval: n.cfg.SyncInterval,
-		Registerer: n.cfg.Registerer, Logger: n.log,
+		ProbeInterval: health.RenewInterval, Registerer: n.cfg.Registerer, Logger: n.log,
 	})
 	if err != nil {
 		return fmt.Errorf("start the comparison of nodes: %w", err)
@@ -208,6 +213,7 @@ func (n *Node) startSync() (err error) {
 			n.progress.noteReport(r)
 			n.roster.Reported(r.Of(), r.Standing)
 			n.tracker.Observe(r)
+			n.stopwatch.Observe(r)
 		},
 		OnChange: func(m gossip.Member) {
 			n.log.Info("member changed", "member", m.NodeID, "state", m.State)

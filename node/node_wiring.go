@@ -102,7 +102,7 @@ func (n *Node) wireForRaft() {
 func (n *Node) wireReporter() {
 	n.peers.tracker = n.tracker
 	n.reporter = reporter{
-		nodeInfo: n.nodeInfo, files: n.storage.files, fsm: n.storage.fsm, tracker: n.tracker, roster: n.roster,
+		nodeInfo: n.nodeInfo, files: n.storage.files, fsm: n.storage.fsm, tracker: n.tracker, stopwatch: n.stopwatch, roster: n.roster,
 		consensus: &n.consensus, storage: &n.storage, progress: &n.progress, lag: &n.lag, history: &n.history,
 		identity: &n.identity, replayer: &n.replayer,
 	}

@@ -3,6 +3,7 @@ package node
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -18,18 +19,22 @@ import (
 // the parts that follow the node's progress look at it.
 type reporter struct {
 	*nodeInfo
-	files   *disk.Files
-	fsm     *fsm.FSM
-	gossip  *gossip.Gossip
-	tracker *convergence.Tracker
-	roster  *health.Roster
+	files     *disk.Files
+	fsm       *fsm.FSM
+	gossip    *gossip.Gossip
+	tracker   *convergence.Tracker
+	stopwatch *convergence.Stopwatch
+	roster    *health.Roster
 
 	consensus *consensusState
 	storage   interface{ diskState() uint8 }
 	progress  interface{ starts() uint64 }
-	lag       interface{ selfReport() cluster.SelfReport }
 	history   interface{ compareStates() }
-	identity  interface {
+	lag       interface {
+		selfReport() cluster.SelfReport
+		delay() time.Duration
+	}
+	identity interface {
 		ClusterID() string
 		changeIdentity(change func(*identity.Identity)) error
 		nonVoter() bool
@@ -60,7 +65,6 @@ func (r *reporter) reportOnce() {
 	commit := r.consensus.CommitIndex()
 	standing := r.lag.selfReport()
 	r.tracker.Local(applied, commit)
-	r.tracker.OwnLag(r.id, standing.Lag)
 	r.roster.Keep(r.consensus.memberSet())
 	var live []string
 	configured := r.consensus.configured()
@@ -78,11 +82,23 @@ func (r *reporter) reportOnce() {
 		NodeID: r.id, Index: applied, Term: r.consensus.CurrentTerm(), Digest: digest,
 		CommitIndex: commit, SentAtMillis: r.cfg.Now().UnixMilli(),
 		MemberID: r.memberID(), Starts: r.progress.starts(), Process: r.process, TipTerm: own.Term, TipIndex: own.Index,
-		Standing: standing,
+		Standing: standing, Timing: r.timing(),
 	}, configured)
 	r.history.compareStates()
 	r.announce()
 	r.replayer.noteRecovery(applied, commit)
+}
+
+// timing measures this node's lag and, if it leads, the convergence. It has ages, so it must be sent at once.
+func (r *reporter) timing() *gossip.Timing {
+	delay := r.lag.delay()
+	r.tracker.OwnDelay(r.id, delay)
+
+	measured := r.stopwatch.Tick(convergence.Progress{
+		Commit: r.consensus.CommitIndex(), Applied: r.fsm.AppliedIndex(), Leads: r.consensus.leads(), Followers: r.roster.RoundTrips(),
+	})
+	measured.Delay = delay
+	return &measured
 }
 
 // announce puts what this node is into its gossip, and the cluster's id into its

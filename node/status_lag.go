@@ -69,7 +69,7 @@ func (w *lagWatch) run() {
 	}
 	for w.ctx.Err() == nil {
 		changed := w.leaderWatch.changed()
-		asked := time.Now()
+		asked := w.reads.Asking()
 		w.commits.Obtained(asked, w.toCommit())
 		troubled := w.selfReport().Problem != ""
 		w.missing = false
@@ -160,6 +160,9 @@ func (w *lagWatch) selfReport() cluster.SelfReport {
 	}
 	return standing
 }
+
+// delay is how far this node is behind, as the metrics show it.
+func (w *lagWatch) delay() time.Duration { return w.read().Delay }
 
 // behindOrUnproven says why this node's lag keeps it from being ready, if it does.
 func (w *lagWatch) behindOrUnproven() error {

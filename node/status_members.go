@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -25,14 +26,27 @@ type contactRecorder struct {
 // AppendEntries implements raft.Transport. Entries that fail say nothing about the contact,
 // because heartbeats go on beside them.
 func (t contactRecorder) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if len(args.Entries) == 0 && args.PrevLogEntry == 0 {
+		return t.heartbeat(id, target, args, resp)
+	}
+
 	err := t.snapshotGuard.AppendEntries(id, target, args, resp)
-	switch {
-	case err == nil:
+	if err == nil {
 		t.roster.Answered(string(id))
-	case len(args.Entries) == 0 && args.PrevLogEntry == 0:
-		t.roster.Failed(string(id))
 	}
 	return err
+}
+
+func (t contactRecorder) heartbeat(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	sent := time.Now()
+	if err := t.snapshotGuard.AppendEntries(id, target, args, resp); err != nil {
+		t.roster.Failed(string(id))
+		return err
+	}
+
+	t.roster.Timed(string(id), time.Since(sent))
+	t.roster.Answered(string(id))
+	return nil
 }
 
 // RequestPreVote implements raft.WithPreVote. It is a voter's only contact while nobody leads.

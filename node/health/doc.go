@@ -1,8 +1,9 @@
 // Package health holds the rules by which a node counts as up to date, and a member as healthy.
 //
-// There is one measure of lag: the age of the newest read index that a node has obtained and
+// Health goes by one measure of lag: the age of the newest read index that a node has obtained and
 // applied. A Meter keeps it. It needs no writes, and it grows on a node that is cut off just as
-// on one that cannot keep up.
+// on one that cannot keep up. It bounds how old the node's data may be, so it also grows from one
+// probe to the next. The metrics show the delay of the probes instead, which is about 0 on a healthy node.
 //
 // A Roster keeps what a node knows of the other members: who answers Raft's messages, and what
 // each reports of itself. Member.Problem and Judge turn that into the verdict on the cluster.

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"sync"
 	"time"
 )
@@ -42,11 +43,16 @@ type Meter struct {
 	newest  time.Time   // when the newest applied index was asked for
 	timely  time.Time   // the same for the newest one that was applied within the timeout
 	proven  bool        // timely is that of a read index, and not the time of the start
+
+	took       time.Duration // from asking for the newest applied index until it was applied
+	unanswered time.Time     // when the first probe since the last answer was sent; zero if there is none
 }
 
 type readIndex struct {
 	asked time.Time
 	index uint64
+	// since is when the oldest probe was sent that ends when this index is applied.
+	since time.Time
 }
 
 // Reading is what a Meter shows at one moment.
@@ -54,6 +60,9 @@ type Reading struct {
 	// Lag is the age of the newest read index that is applied. Before there is one, it is the age
 	// of the meter.
 	Lag time.Duration
+	// Delay is how far the node is behind: the time that its last probe took until the read index was applied, or
+	// the age of its oldest probe that has not come so far, if that is more. It does not grow between two probes.
+	Delay time.Duration
 	// Behind says that no read index which is younger than the limit was applied in time for a
 	// read. So it also holds for a node whose lag stays between the timeout and the limit.
 	Behind bool
@@ -64,23 +73,42 @@ type Reading struct {
 // NewMeter starts a meter. The node is not behind until the limit has passed.
 func NewMeter(config MeterConfig) *Meter {
 	now := config.Now()
-	return &Meter{config: config, newest: now, timely: now}
+	return &Meter{config: config, newest: now, timely: now, unanswered: now}
+}
+
+// Asking notes that a probe is about to be sent, and returns the time. It counts as unanswered until Obtained
+// is called for it or for a later one.
+func (m *Meter) Asking() time.Time {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	now := m.config.Now()
+	if m.unanswered.IsZero() {
+		m.unanswered = now
+	}
+	return now
 }
 
 // Obtained notes a read index, and when it was asked for. Calls come in the order of that time.
 func (m *Meter) Obtained(asked time.Time, index uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
+	since := cmp.Or(m.unanswered, asked)
+	m.unanswered = time.Time{}
 	for len(m.pending) > 0 && m.pending[len(m.pending)-1].index >= index {
+		since = m.pending[len(m.pending)-1].since
 		m.pending = m.pending[:len(m.pending)-1] // the new one proves more, and no later
 	}
+
 	if len(m.pending) == maxPending {
 		for i := range maxPending / 2 {
 			m.pending[i] = m.pending[2*i]
 		}
 		m.pending = m.pending[:maxPending/2]
 	}
-	m.pending = append(m.pending, readIndex{asked: asked, index: index})
+
+	m.pending = append(m.pending, readIndex{asked: asked, index: index, since: since})
 	m.advance(m.config.Now())
 }
 
@@ -102,7 +130,16 @@ func (m *Meter) Read() Reading {
 	defer m.mu.Unlock()
 	now := m.config.Now()
 	m.advance(now)
-	return Reading{Lag: now.Sub(m.newest), Behind: now.Sub(m.timely) > m.config.Limit, Proven: m.proven}
+
+	waitingSince := cmp.Or(m.unanswered, now)
+	if len(m.pending) > 0 {
+		waitingSince = m.pending[0].since
+	}
+
+	return Reading{
+		Lag: now.Sub(m.newest), Delay: max(m.took, now.Sub(waitingSince)),
+		Behind: now.Sub(m.timely) > m.config.Limit, Proven: m.proven,
+	}
 }
 
 // advance takes the read indexes that are applied by now off the pending ones.
@@ -114,7 +151,8 @@ func (m *Meter) advance(now time.Time) {
 	for len(m.pending) > 0 && m.pending[0].index <= applied {
 		m.newest = m.pending[0].asked
 		m.pending = m.pending[1:]
-		if now.Sub(m.newest) <= m.config.Timeout {
+		m.took = now.Sub(m.newest)
+		if m.took <= m.config.Timeout {
 			m.timely = m.newest
 			m.proven = true
 		}

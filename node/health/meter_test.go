@@ -28,7 +28,7 @@ func (b *bench) pass(d time.Duration) { b.now = b.now.Add(d) }
 func TestANewNodeIsNeitherProvenNorBehindUntilTheLimit(t *testing.T) {
 	b := newBench()
 	b.pass(defaultLimit)
-	if got, want := b.Read(), (Reading{Lag: defaultLimit}); got != want {
+	if got, want := b.Read(), (Reading{Lag: defaultLimit, Delay: defaultLimit}); got != want {
 		t.Errorf("at the limit: %+v, want %+v", got, want)
 	}
 	b.pass(time.Millisecond)
@@ -89,7 +89,7 @@ func TestAReadIndexIsDatedByWhenItWasAskedFor(t *testing.T) {
 		t.Error("an applied index is awaited")
 	}
 	b.pass(3 * time.Second) // past the timeout, but Awaited has seen it in time
-	if got, want := b.Read(), (Reading{Lag: 6 * time.Second, Proven: true}); got != want {
+	if got, want := b.Read(), (Reading{Lag: 6 * time.Second, Delay: 3 * time.Second, Proven: true}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 }
@@ -105,7 +105,7 @@ func TestTheLagIsNeverTooLowAndMemoryIsBounded(t *testing.T) {
 			b.pass(time.Second)
 			commit += rapid.Uint64Range(0, 3).Draw(t, "committed")
 			b.Obtained(b.now, commit)
-			all = append(all, readIndex{b.now, commit})
+			all = append(all, readIndex{asked: b.now, index: commit})
 			if step >= stalls {
 				b.applied = rapid.Uint64Range(b.applied, commit).Draw(t, "applied")
 			}
@@ -134,6 +134,44 @@ func TestTheLimitOutlastsAnElection(t *testing.T) {
 	} {
 		if got := Limit(timeout, timeout); got != want {
 			t.Errorf("with timeouts of %v: %v, want %v", timeout, got, want)
+		}
+	}
+}
+
+func TestTheDelayIsThatOfTheProbesAndNotTheirAge(t *testing.T) {
+	const ms = time.Millisecond
+	b := newBench()
+	probe := func(roundTrip time.Duration, index uint64) {
+		asked := b.Asking()
+		b.pass(roundTrip)
+		b.Obtained(asked, index)
+	}
+	fail := func(after time.Duration) {
+		b.Asking()
+		b.pass(after)
+	}
+
+	for _, step := range []struct {
+		name string
+		do   func()
+		want time.Duration
+	}{
+		{"before the first answer", func() { fail(700 * ms) }, 700 * ms},
+		{"a quick probe", func() { probe(2*ms, 0) }, 2 * ms},
+		{"the pause until the next", func() { b.pass(990 * ms) }, 2 * ms},
+		{"a long round trip", func() { probe(300*ms, 0) }, 300 * ms},
+		{"a probe that has only just left", func() { b.pass(700 * ms); fail(10 * ms) }, 300 * ms},
+		{"it fails, and so does the next", func() { fail(5000 * ms) }, 5010 * ms},
+		{"an answer that is not applied yet", func() { probe(10*ms, 5) }, 5020 * ms},
+		{"the same index again", func() { b.pass(990 * ms); probe(10*ms, 5) }, 6020 * ms},
+		{"a higher one", func() { b.pass(990 * ms); probe(10*ms, 9) }, 7020 * ms},
+		{"the first is applied", func() { b.applied = 5 }, 1010 * ms},
+		{"the second is not", func() { b.pass(2000 * ms) }, 2010 * ms},
+		{"it has caught up", func() { b.applied = 9; probe(2*ms, 9) }, 2 * ms},
+	} {
+		step.do()
+		if got := b.Read().Delay; got != step.want {
+			t.Fatalf("%s: the delay is %v, want %v", step.name, got, step.want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sync"
@@ -32,6 +33,8 @@ type record struct {
 	failed   bool      // a heartbeat has failed since
 	standing cluster.SelfReport
 	reported time.Time
+	// roundTrip is that of its heartbeats, or 0 before the first.
+	roundTrip time.Duration
 }
 
 // NewRoster makes an empty roster. A member is out of contact when it has answered nothing for
@@ -50,6 +53,32 @@ func (r *Roster) Answered(id string) {
 	r.members[id] = member
 }
 
+// Timed notes how long a member took to answer a heartbeat. One late answer says little about the link,
+// so the estimate rises slowly, and falls at once.
+func (r *Roster) Timed(id string, took time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	member := r.members[id]
+	before := cmp.Or(member.roundTrip, took)
+	member.roundTrip = min(took, before+(took-before)/4)
+	r.members[id] = member
+}
+
+// RoundTrips returns the round trip to each member that is in contact.
+func (r *Roster) RoundTrips() map[string]time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	trips := map[string]time.Duration{}
+	for id, member := range r.members {
+		if r.inContact(member) {
+			trips[id] = member.roundTrip
+		}
+	}
+	return trips
+}
+
 // Failed notes that a heartbeat has not reached a member. Its last report no longer counts, because
 // it may come back as a new process that lacks what was written meanwhile.
 func (r *Roster) Failed(id string) {
@@ -65,7 +94,10 @@ func (r *Roster) Failed(id string) {
 func (r *Roster) InContact(id string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	member := r.members[id]
+	return r.inContact(r.members[id])
+}
+
+func (r *Roster) inContact(member record) bool {
 	return !member.failed && !member.answered.IsZero() && r.now().Sub(member.answered) < r.contactLimit
 }
 

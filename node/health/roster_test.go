@@ -119,3 +119,20 @@ func TestOnlyARecentViewOfThePresentLeaderSaysWhoIsReachable(t *testing.T) {
 		}
 	}
 }
+
+func TestARoundTripRisesSlowlyAndFallsAtOnce(t *testing.T) {
+	const ms = time.Millisecond
+	r := NewRoster(time.Hour, time.Now)
+	r.Answered("a")
+	for _, step := range [][2]time.Duration{{20 * ms, 20 * ms}, {420 * ms, 120 * ms}, {320 * ms, 170 * ms}, {10 * ms, 10 * ms}} {
+		r.Timed("a", step[0])
+		if got := r.RoundTrips()["a"]; got != step[1] {
+			t.Errorf("after a heartbeat of %v: %v, want %v", step[0], got, step[1])
+		}
+	}
+
+	r.Failed("a")
+	if trips := r.RoundTrips(); len(trips) != 0 {
+		t.Errorf("a member that does not answer has a round trip: %v", trips)
+	}
+}

@@ -1,6 +1,6 @@
 // Package convergence compares what the nodes report about themselves. It finds out which nodes
-// lag, when a commit has reached every live node, and whether two nodes hold the same state at the
-// same log index.
+// lag, and whether two nodes hold the same state at the same log index (Tracker), and how long a
+// commit takes to reach every node (Stopwatch). No figure compares the clocks of two nodes.
 //
 // It only measures, and never changes the log. If it finds that this node's own state differs,
 // however, the node stops answering and asks the leader.
@@ -11,8 +11,11 @@
 //   - A sync failure is a missing report from a live peer. One is counted for every three report
 //     intervals of silence.
 //   - The lag in entries is how far a peer's applied index is behind the highest known commit
-//     index. The lag in seconds is what the peer reports (see node/health), plus the age of that
-//     report.
+//     index.
+//   - The metric of the lag in seconds is the delay that a peer reports (see node/health). It grows
+//     by itself only from the first sync failure on. Peer.LagSeconds bounds the age of the peer's data
+//     instead, so it includes the ages of the last probe and of the last report.
+//   - The time to converge runs from a commit until the last node that answers the leader has applied it.
 //   - The cluster has converged when every live peer has reported applying all that this node knows
 //     to be committed. Under constant writes that is rare.
 //   - A divergence is a different digest at the same log index, and is always a fault. It is

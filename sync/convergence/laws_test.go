@@ -13,21 +13,6 @@ import (
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 
-func TestAStuckPeerCostsBoundedMemory(t *testing.T) {
-	b := newBench(t)
-	b.SetLive([]string{"a"})
-	b.Local(5, 5)
-	b.report("a", 5, 5, 0)
-	const writes = 5 * maxCommits
-	for i := uint64(1); i <= writes; i++ {
-		b.now = b.now.Add(time.Second)
-		b.Local(5+i, 5+i)
-	}
-	if n := len(b.commits); n > maxCommits {
-		t.Errorf("%d commits are remembered, want at most %d", n, maxCommits)
-	}
-}
-
 func TestANodeBehindItsPeersFindsOutThatItDiverged(t *testing.T) {
 	b := newBench(t)
 	b.SetLive([]string{"a", "b"})
@@ -147,17 +132,35 @@ func differs(s Status) uint64 {
 	return at
 }
 
-func TestTheLagOfAPeerIsWhatItReportsAndTheTimeSince(t *testing.T) {
-	b := newBench(t)
-	b.SetLive([]string{"a"})
-	b.Observe(gossip.Report{NodeID: "a", Index: 5, SentAtMillis: 1, Standing: cluster.SelfReport{Measured: true, Lag: 30 * time.Second}})
-	b.now = b.now.Add(2 * time.Second)
-	b.Local(5, 5)
-	b.OwnLag("self", time.Second)
-	if p := b.Status().Peers[0]; p.LagSeconds != 32 {
-		t.Errorf("%+v, want a reported lag of 32 s", p)
+func TestTheLagOfAPeer(t *testing.T) {
+	const second = time.Second
+	for name, test := range map[string]struct {
+		age, silence    time.Duration // of its read index, and since its report
+		timing          *gossip.Timing
+		metric, dataAge float64
+	}{
+		"healthy":                {second, 2 * second, &gossip.Timing{}, 0, 3},
+		"far away":               {second, 2 * second, &gossip.Timing{Delay: 300 * time.Millisecond}, 0.3, 3},
+		"its reports stay away":  {second, 5 * second, &gossip.Timing{Delay: second}, 3, 6},
+		"healthy, and runs 0.10": {second / 2, 2 * second, nil, 0, 2.5},
+		"behind, and runs 0.10":  {30 * second, 2 * second, nil, 29, 32},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newBench(t)
+			b.SetLive([]string{"a"})
+			b.Observe(gossip.Report{NodeID: "a", Index: 5, Standing: cluster.SelfReport{Measured: true, Lag: test.age}, Timing: test.timing})
+			b.now = b.now.Add(test.silence)
+			b.Local(5, 5)
+			b.OwnDelay("self", time.Second)
+
+			if got := b.Status().Peers[0].LagSeconds; got != test.dataAge {
+				t.Errorf("its data may be %v s old, want %v", got, test.dataAge)
+			}
+			const own = `stemedb_sync_lag_seconds{peer="self"} 1`
+			b.metric(fmt.Sprintf("stemedb_sync_lag_seconds{peer=\"a\"} %v\n%s", test.metric, own))
+
+			b.SetLive(nil)
+			b.metric(own)
+		})
 	}
-	b.metric(`stemedb_sync_lag_seconds{peer="a"} 32` + "\n" + `stemedb_sync_lag_seconds{peer="self"} 1`)
-	b.SetLive(nil)
-	b.metric(`stemedb_sync_lag_seconds{peer="self"} 1`)
 }

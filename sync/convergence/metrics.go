@@ -7,13 +7,12 @@ import (
 )
 
 type metrics struct {
-	cycles      *prometheus.CounterVec
-	failures    *prometheus.CounterVec
-	lagEntries  *prometheus.GaugeVec
-	lagSeconds  *prometheus.GaugeVec
-	converged   prometheus.Gauge
-	convergence prometheus.Histogram
-	divergence  prometheus.Counter
+	cycles     *prometheus.CounterVec
+	failures   *prometheus.CounterVec
+	lagEntries *prometheus.GaugeVec
+	lagSeconds *prometheus.GaugeVec
+	converged  prometheus.Gauge
+	divergence prometheus.Counter
 }
 
 func newMetrics() *metrics {
@@ -29,15 +28,10 @@ func newMetrics() *metrics {
 			Name: "stemedb_sync_lag_entries", Help: "Committed log entries that a live peer has not applied, by its last report. A dead peer has no lag.",
 		}, label),
 		lagSeconds: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "stemedb_sync_lag_seconds", Help: "Age of the newest read index that a node has obtained and applied, for each live peer and for this node itself, under its own name. It stays near or below 1 on a healthy node, and a node is not ready above 8.",
+			Name: "stemedb_sync_lag_seconds", Help: "How far each live peer is behind, and this node under its own name: the time that its last probe took until the read index was applied, or the age of its oldest unanswered one. It is about 0 on a healthy node, and default reads fail above 5.",
 		}, label),
 		converged: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "stemedb_sync_converged", Help: "1 if this node and every live peer have applied everything that is known to be committed, else 0. 0 is usual while writes are under way: alert on stemedb_sync_lag_seconds.",
-		}),
-		convergence: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    "stemedb_sync_convergence_seconds",
-			Help:    "Time from first hearing of a commit index until every live node has reported it applied. Its resolution is the report interval, and commits between two reports count as one.",
-			Buckets: prometheus.ExponentialBuckets(0.01, 2, 14),
 		}),
 		divergence: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "stemedb_sync_divergence_total", Help: "Times that a peer began to report another digest at the same log index; reports that keep disagreeing are not counted again. Anything but 0 means damaged or wrong data on a node.",
@@ -46,7 +40,7 @@ func newMetrics() *metrics {
 }
 
 func (m *metrics) register(r prometheus.Registerer) error {
-	for _, c := range []prometheus.Collector{m.cycles, m.failures, m.lagEntries, m.lagSeconds, m.converged, m.convergence, m.divergence} {
+	for _, c := range []prometheus.Collector{m.cycles, m.failures, m.lagEntries, m.lagSeconds, m.converged, m.divergence} {
 		if err := r.Register(c); err != nil {
 			return fmt.Errorf("register the sync metrics: %w", err)
 		}

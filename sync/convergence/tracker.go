@@ -1,7 +1,6 @@
 package convergence
 
 import (
-	"cmp"
 	"log/slog"
 	"slices"
 	"strings"
@@ -25,9 +24,6 @@ const (
 	leastRecent     = 5 * time.Second
 )
 
-// maxCommits bounds the commits whose age is known.
-const maxCommits = 1024
-
 // maxWaiting bounds the reports of one peer that wait for this node to reach
 // their index.
 const maxWaiting = 16
@@ -43,6 +39,8 @@ type Config struct {
 	Now func() time.Time
 	// Interval is how often nodes report.
 	Interval time.Duration
+	// ProbeInterval is how often nodes ask for a read index.
+	ProbeInterval time.Duration
 	// Registerer receives the metrics; nil keeps them private.
 	Registerer prometheus.Registerer
 	// Logger is slog.Default if nil.
@@ -84,8 +82,6 @@ type Tracker struct {
 	commit  uint64 // highest commit index heard of, here or from a peer
 	peers   map[string]*peer
 	counted map[string]bool // peers that have counters
-	commits []commit        // when commits became known, oldest first
-	reached uint64          // the highest of them that every live node has applied
 }
 
 type peer struct {
@@ -97,11 +93,6 @@ type peer struct {
 	comparedWhen time.Time
 	agrees       bool
 	waiting      []gossip.Report // reports of indexes that this node has not reached
-}
-
-type commit struct {
-	index uint64
-	seen  time.Time
 }
 
 // New makes a tracker and registers its metrics.
@@ -131,7 +122,7 @@ func (t *Tracker) Local(applied, commitIndex uint64) {
 	defer t.mu.Unlock()
 	now := t.config.Now()
 	t.applied = applied
-	t.noteCommit(commitIndex, now)
+	t.commit = max(t.commit, commitIndex)
 	for id, p := range t.peers {
 		t.noteSilence(id, p, now)
 		t.catchUp(p)
@@ -139,9 +130,9 @@ func (t *Tracker) Local(applied, commitIndex uint64) {
 	t.refresh(now)
 }
 
-// OwnLag exports this node's own lag under its name, beside those of its peers.
-func (t *Tracker) OwnLag(name string, lag time.Duration) {
-	t.metrics.lagSeconds.WithLabelValues(name).Set(lag.Seconds())
+// OwnDelay exports how far this node is behind under its name, beside its peers.
+func (t *Tracker) OwnDelay(name string, delay time.Duration) {
+	t.metrics.lagSeconds.WithLabelValues(name).Set(delay.Seconds())
 }
 
 // SetLive names the other nodes that are alive. What the rest reported is
@@ -201,35 +192,11 @@ func (t *Tracker) Observe(r gossip.Report) {
 	if newer {
 		p.report = r
 	}
-	t.noteCommit(r.CommitIndex, now)
+	t.commit = max(t.commit, r.CommitIndex)
 	if newer { // one that was overtaken says nothing of the peer as it is now
 		t.compare(p, r)
 	}
 	t.refresh(now)
-}
-
-// noteCommit starts the clock of a commit index that was not known before.
-func (t *Tracker) noteCommit(index uint64, now time.Time) {
-	if index <= t.commit {
-		return
-	}
-	t.commit = index
-	if len(t.commits) == maxCommits { // merge the older half in pairs, so that no time to converge becomes too low
-		for i := range maxCommits / 4 {
-			t.commits[i] = commit{index: t.commits[2*i+1].index, seen: t.commits[2*i].seen}
-		}
-		t.commits = slices.Delete(t.commits, maxCommits/4, maxCommits/2)
-	}
-	t.commits = append(t.commits, commit{index, now})
-}
-
-// commitsAfter returns the known commits above a log index.
-func (t *Tracker) commitsAfter(index uint64) []commit {
-	at, found := slices.BinarySearchFunc(t.commits, index, func(c commit, index uint64) int { return cmp.Compare(c.index, index) })
-	if found {
-		at++
-	}
-	return t.commits[at:]
 }
 
 func (t *Tracker) noteSilence(id string, p *peer, now time.Time) {
@@ -283,15 +250,8 @@ func (t *Tracker) refresh(now time.Time) {
 		reached = min(reached, p.report.Index)
 		if p.heard { // nothing is known of the lag of a node that has not reported
 			t.metrics.lagEntries.WithLabelValues(id).Set(float64(t.lag(p)))
-			t.metrics.lagSeconds.WithLabelValues(id).Set(p.lagSeconds(now))
+			t.metrics.lagSeconds.WithLabelValues(id).Set(t.delay(p, now).Seconds())
 		}
-	}
-	for _, c := range t.commitsAfter(t.reached) {
-		if c.index > reached {
-			break
-		}
-		t.metrics.convergence.Observe(now.Sub(c.seen).Seconds())
-		t.reached = c.index
 	}
 	converged := 0.0
 	if reached >= t.commit {
@@ -307,7 +267,16 @@ func (t *Tracker) lag(p *peer) uint64 {
 	return 0
 }
 
-// lagSeconds is the lag that a peer has reported, and the time since then.
+// delay is how far a peer is behind by its last report. It grows once the next report counts as missing.
+func (t *Tracker) delay(p *peer, now time.Time) time.Duration {
+	overdue := max(now.Sub(p.lastReport)-silence*t.config.Interval, 0)
+	if p.report.Timing == nil { // only the age of its read index is known, which includes the pause between probes
+		return max(p.report.Standing.Lag-t.config.ProbeInterval, 0) + overdue
+	}
+	return p.report.Timing.Delay + overdue
+}
+
+// lagSeconds bounds the age of a peer's data: the lag that it has reported, and the time since then.
 func (p *peer) lagSeconds(now time.Time) float64 {
 	if !p.report.Standing.Measured {
 		return 0

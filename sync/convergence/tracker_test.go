@@ -27,7 +27,7 @@ func newBench(t *testing.T) *bench {
 	t.Helper()
 	b := &bench{t: t, now: time.Unix(1000, 0), digests: map[uint64]assertion.Hash{}, metrics: prometheus.NewRegistry()}
 	tracker, err := New(Config{
-		Interval: time.Second, Now: func() time.Time { return b.now }, Registerer: b.metrics,
+		Interval: time.Second, ProbeInterval: time.Second, Now: func() time.Time { return b.now }, Registerer: b.metrics,
 		DigestAt: func(i uint64) (assertion.Hash, bool) { d, ok := b.digests[i]; return d, ok },
 		Logger:   slog.New(slog.NewTextHandler(io.Discard, nil)),
 	})
@@ -105,41 +105,6 @@ func TestAPeerMayBeAheadOfThisNode(t *testing.T) {
 	if s := b.Status(); s.Converged || s.Peers[0].LagEntries != 0 || s.Peers[0].CommitIndex != 20 {
 		t.Errorf("status %+v: this node itself is behind", s)
 	}
-}
-
-func TestConvergenceIsTimedUntilTheLastLiveNode(t *testing.T) {
-	b := newBench(t)
-	b.SetLive([]string{"a", "b"})
-	b.Local(5, 5)
-	b.report("a", 5, 5, 0)
-	b.now = b.now.Add(2 * time.Second)
-	if got := testutil.CollectAndCount(b.Tracker.metrics.convergence); got != 1 {
-		t.Fatalf("%d series", got)
-	}
-	if n := b.converged(); n != 0 {
-		t.Errorf("%d commits converged before the last node reported", n)
-	}
-	b.report("b", 5, 5, 0)
-	if n := b.converged(); n != 1 {
-		t.Errorf("%d commits converged, want 1", n)
-	}
-}
-
-func (b *bench) converged() uint64 {
-	families, err := b.metrics.Gather()
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	for _, f := range families {
-		if f.GetName() == "stemedb_sync_convergence_seconds" {
-			h := f.GetMetric()[0].GetHistogram()
-			if n := h.GetSampleCount(); n > 0 && h.GetSampleSum() != 2*float64(n) {
-				b.t.Errorf("convergence took %v s in all, want 2 s each", h.GetSampleSum())
-			}
-			return h.GetSampleCount()
-		}
-	}
-	return 0
 }
 
 func TestSilenceIsAFailureForEachThreeIntervals(t *testing.T) {

@@ -81,6 +81,29 @@ type Report struct {
 	TipIndex uint64 `cbor:"11,keyasint,omitempty"`
 	// Standing is what the node says of its own health.
 	Standing cluster.SelfReport `cbor:"12,keyasint,omitzero"`
+	// Timing is nil in the reports of 0.10.
+	Timing *Timing `cbor:"13,keyasint,omitempty"`
+}
+
+// Timing is what a report says for the metrics of lag and convergence (see package convergence). It has durations
+// and no times, so the nodes' clocks need not agree.
+type Timing struct {
+	// Delay is how far the sender is behind.
+	Delay time.Duration `cbor:"1,keyasint,omitempty"`
+	// Asked are the log indexes of the commits that the sender times as the leader, and Applied are the
+	// answers of another node.
+	Asked   []uint64  `cbor:"2,keyasint,omitempty"`
+	Applied []Applied `cbor:"3,keyasint,omitempty"`
+	// Converged are the times to converge that the leader has found since its last report.
+	Converged []time.Duration `cbor:"4,keyasint,omitempty"`
+}
+
+// Applied says how long before its report a node applied a log index.
+type Applied struct {
+	Index uint64        `cbor:"1,keyasint"`
+	Ago   time.Duration `cbor:"2,keyasint,omitempty"`
+	// Forgotten says that the node no longer knows when.
+	Forgotten bool `cbor:"3,keyasint,omitempty"`
 }
 
 // Of is the node's id among the members of its cluster.
