@@ -51,6 +51,7 @@ func (s *Server) observe(next echo.HandlerFunc) echo.HandlerFunc {
 		took := time.Since(start) // without the wait for a refused body
 		if err != nil {
 			code = s.fail(c, err)
+			s.metrics.failed(c, code)
 		}
 		s.metrics.requests.WithLabelValues(s.routeOf(c), statusLabel(response.Status)).Inc()
 		if !gotNoTurn(err) {

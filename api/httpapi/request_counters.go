@@ -2,13 +2,22 @@ package httpapi
 
 import (
 	"fmt"
+	"net/http"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/stemedb/stemedb/guard/auth"
 )
+
+// writeTarget is the p99 of writes, in seconds, that the production checklist demands. A bucket ends there, so that
+// the estimated p99 is on the right side of it.
+const writeTarget = 0.2
 
 type metrics struct {
 	requests *prometheus.CounterVec
+	failures *prometheus.CounterVec
+	writes   prometheus.Histogram
 	queries  *prometheus.CounterVec
 	latency  *prometheus.HistogramVec
 	backedUp prometheus.Gauge
@@ -20,6 +29,15 @@ func newMetrics(config Config) (*metrics, error) {
 			Name: "stemedb_http_requests_total",
 			Help: "HTTP requests answered by this node, by route pattern and status code. Requests that match no route have the route unmatched.",
 		}, []string{"route", "code"}),
+		failures: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "stemedb_http_failures_total",
+			Help: "Requests that this node refused or failed to answer, by the code of the problem. Probes and answers with status 404 are not counted.",
+		}, []string{"cause"}),
+		writes: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name:    "stemedb_write_latency_seconds",
+			Help:    "Time from the arrival of a request that writes claims or other records until its answer or failure. Requests that were refused for want of a key, by a limit or for overload are not counted.",
+			Buckets: prometheus.ExponentialBuckets(writeTarget/256, 2, 16),
+		}),
 		queries: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "stemedb_queries_total",
 			Help: "Reads of claims that this node answered or failed to answer, by endpoint; a watch counts when it begins. Requests that were refused before that, for want of a key, by a limit or for an unknown parameter, are not counted.",
@@ -34,12 +52,33 @@ func newMetrics(config Config) (*metrics, error) {
 			Help: "Unix time at which this node last finished sending a full backup to a client, such as stemectl on a timer; 0 if it has sent none since it started.",
 		}),
 	}
-	for _, c := range []prometheus.Collector{m.requests, m.queries, m.latency, m.backedUp} {
+	for _, c := range []prometheus.Collector{m.requests, m.failures, m.writes, m.queries, m.latency, m.backedUp} {
 		if err := config.Registerer.Register(c); err != nil {
 			return nil, fmt.Errorf("httpapi: register the metrics of HTTP: %w", err)
 		}
 	}
+
+	// Prometheus sees no increase in a series' first value, and a failover's errors may all come before one scrape.
+	for code, kind := range byCode() {
+		if kind.status >= http.StatusInternalServerError {
+			m.failures.WithLabelValues(code)
+		}
+	}
 	return m, nil
+}
+
+// failed counts a request that got a problem. To hear that something does not exist, or that the node
+// is not ready, is an answer.
+func (m *metrics) failed(c *call, code string) {
+	if !c.probe && c.Response().Status != http.StatusNotFound {
+		m.failures.WithLabelValues(code).Inc()
+	}
+}
+
+// writes reports whether the route stores claims or other records for clients.
+func (r *route) writes() bool {
+	curates := r.access == auth.Review || r.access == auth.Describe
+	return r.method != http.MethodGet && (r.access.Writes() || curates)
 }
 
 // asked counts a read that began at a time and is answered now.

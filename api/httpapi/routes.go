@@ -161,6 +161,9 @@ func (s *Server) handle(c *call, r *route) (err error) {
 			}
 		}()
 	}
+	if r.writes() {
+		defer func() { s.metrics.writes.Observe(time.Since(c.arrived).Seconds()) }()
+	}
 	for i := range r.params {
 		if p := &r.params[i]; p.hashOf != "" {
 			if err := s.expandPath(c, p); err != nil {

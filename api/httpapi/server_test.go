@@ -323,11 +323,19 @@ func TestMetrics(t *testing.T) {
 	f.get("/v1/skeptic")
 	f.get("/v1/query")
 	f.get("/nowhere/at/all")
+	f.store.unready = []v1.Check{{Name: "lag", Detail: "behind"}}
+	f.get("/readyz")
 	for series, want := range map[string]float64{
 		`stemedb_http_requests_total{code="201",route="/v1/assert"}`:         6,
 		`stemedb_http_requests_total{code="200",route="/v1/skeptic"}`:        1,
 		`stemedb_http_requests_total{code="400",route="/v1/skeptic"}`:        1,
 		`stemedb_http_requests_total{code="404",route="unmatched"}`:          1,
+		`stemedb_http_requests_total{code="503",route="/readyz"}`:            1,
+		`stemedb_http_failures_total{cause="missing_parameter"}`:             1,
+		`stemedb_http_failures_total{cause="route_not_found"}`:               -1,
+		`stemedb_http_failures_total{cause="not_ready"}`:                     0,
+		`stemedb_http_failures_total{cause="no_leader"}`:                     0,
+		`stemedb_write_latency_seconds_count`:                                6,
 		`stemedb_queries_total{endpoint="skeptic"}`:                          2,
 		`stemedb_queries_total{endpoint="query"}`:                            1,
 		`stemedb_query_latency_seconds_count{endpoint="skeptic"}`:            2,
