@@ -3,7 +3,6 @@ package convergence
 import (
 	"fmt"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -113,11 +112,8 @@ func (s *Stopwatch) Observe(r gossip.Report) {
 
 	sent := arrived - s.followers[r.Of()]/2
 	for _, c := range s.samples {
-		answer, answered := answerIn(r, c.index)
-		if answered && c.awaited[r.Of()] {
-			delete(c.awaited, r.Of())
-			c.applied = max(c.applied, sent-answer.Ago)
-			c.forgotten = c.forgotten || answer.Forgotten
+		if c.awaited[r.Of()] {
+			c.hear(r, sent)
 		}
 	}
 
@@ -130,18 +126,24 @@ func (s *Stopwatch) Observe(r gossip.Report) {
 	s.record(r.Timing.Converged)
 }
 
-// answerIn finds in a report when its sender applied an index. Without timings, the report's own time is all
-// that is known.
-func answerIn(r gossip.Report, index uint64) (gossip.Applied, bool) {
-	if r.Timing == nil {
-		return gossip.Applied{Index: index}, r.Index >= index
+// hear takes the report of a follower that the sample waits for.
+func (c *sample) hear(r gossip.Report, sent time.Duration) {
+	if r.Timing == nil { // it counts for as long as it is known to lack the commit
+		if r.Index < c.index {
+			c.applied = max(c.applied, sent)
+			return
+		}
+		delete(c.awaited, r.Of())
+		return
 	}
 
-	at := slices.IndexFunc(r.Timing.Applied, func(a gossip.Applied) bool { return a.Index == index })
-	if at < 0 {
-		return gossip.Applied{}, false
+	for _, answer := range r.Timing.Applied {
+		if answer.Index == c.index {
+			delete(c.awaited, r.Of())
+			c.applied = max(c.applied, sent-answer.Ago)
+			c.forgotten = c.forgotten || answer.Forgotten
+		}
 	}
-	return r.Timing.Applied[at], true
 }
 
 // answer tells when this node applied what the leader has asked about. The leader asks until it has an answer.

@@ -178,7 +178,8 @@ func TestWhoHoldsUpConvergence(t *testing.T) {
 		samples     int
 	}{
 		"a node that dies":           {member{takes: 5 * ms, dies: time.Second}, 10 * ms, 10 * ms, 20},
-		"a node of 0.10":             {member{takes: 5 * ms, phase: 60 * ms, old: true}, 10 * ms, interval + 10*ms, 20},
+		"a node of 0.10":             {member{takes: 5 * ms, phase: 60 * ms, old: true}, 10 * ms, 10 * ms, 20},
+		"a slow node of 0.10":        {member{takes: time.Second, phase: 60 * ms, old: true}, time.Second - interval, time.Second, 20},
 		"a node that is far behind":  {member{takes: 9 * time.Second}, 9 * time.Second, 9 * time.Second, maxSamples},
 		"a node that never gets far": {member{takes: never}, 0, 0, 0},
 	} {
