@@ -147,10 +147,12 @@ services:
       # Grafana stops its Prometheus plugin to update it, which fails on a read-only root, and does not start it again.
       GF_PLUGINS_PREINSTALL_AUTO_UPDATE: "false"
       GF_USERS_ALLOW_SIGN_UP: "false"
+      GF_USERS_HOME_PAGE: /d/stemedb-overview
     ports: ["127.0.0.1:${STEMEDB_GRAFANA_PORT:-13000}:3000"]
     volumes:
       - ./deploy/grafana/provisioning:/etc/grafana/provisioning:ro
       - ./docs/grafana:/var/lib/grafana-dashboards:ro
+      - ./docs/runbooks:/usr/share/grafana/public/runbooks:ro # a firing alert links there
       - grafana:/var/lib/grafana
     secrets: [grafana-password]
 

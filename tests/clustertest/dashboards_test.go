@@ -140,7 +140,7 @@ func (m *monitor) shows(t *testing.T, state string, want map[string]string, mean
 func (m *monitor) neverGreen(t *testing.T, n *Node) {
 	t.Helper()
 	for _, p := range m.panels {
-		if p.Type == "row" || !strings.Contains(string(p.FieldConfig), "green") {
+		if p.Type == "row" || p.Type == "timeseries" || !strings.Contains(string(p.FieldConfig), "green") {
 			continue
 		}
 		lines, err := m.grafana.Shows(t.Context(), p, m.url)
@@ -155,24 +155,23 @@ func (m *monitor) neverGreen(t *testing.T, n *Node) {
 
 const (
 	keepsUp    = ": keeps up (green)"
-	isUp       = ": up (blue)"
 	isDown     = ": down (red)"
 	leads      = ": leads (purple)"
 	follows    = ": follows (blue)"
-	smallLag   = ": # …s (blue)"
-	largeLag   = ": # …s (orange)"
-	shadedDown = " is down: Yes (red)"
+	someLag    = ": # …s"
+	shadedDown = " is down: Yes"
 )
 
 func (m *monitor) showsHealthUnderLoad(t *testing.T) {
 	t.Helper()
 	leader, db, written := m.Leader(), m.Client(), 1000
 	m.shows(t, "health under load", map[string]string{
-		"Leader": instance(leader) + " (blue)", "Nodes up": m.each(isUp, nil), "Firing alerts": "none (green)",
-		"Keeping up": m.each(keepsUp, nil), "Keeping up over time": m.each(keepsUp, nil), "Snapshots being sent": "none: 0%",
-		"Role": m.each(follows, map[*Node]string{leader: leads}), "Lag": m.each(smallLag, nil), "Lag in seconds": m.each(smallLag, nil),
-		"Claims": "# (text)", "Reads": "subjects: # req/s", "Refused writes": "none: 0 req/s", "Divergence": m.each(": 0", nil),
-		"Failed syncs": "host-1: disk: 0, host-1: reports: #, …", "Age of the last backup": "none known (orange)", "Certificates expire in": "no certificates (gray)",
+		"Leader": instance(leader) + " (transparent)", "Firing alerts": "none (green)",
+		"Keeping up": m.each(keepsUp, nil), "Keeping up over time": m.each(keepsUp, nil), "Snapshots being sent": "none",
+		"Role": m.each(follows, map[*Node]string{leader: leads}), "Lag": m.each(someLag, nil),
+		"Claims": "# (text)", "Failed requests": "none: 0 req/s", "Divergence": m.each(": 0", nil),
+		"Writes and reads": "claims: # ops/s, reads: # ops/s, writes: # ops/s", "Write latency": "median: # …s, p99: # …s", "Read latency": "median: # …s, p99: # …s",
+		"Failed syncs": m.each(": #", nil), "Age of the last backup": "none known (orange)", "Certificates expire in": "no certificates (gray)",
 	}, func() {
 		written++
 		_, err := db.Assert(t.Context(), claimtest.Claim(written))
@@ -184,10 +183,10 @@ func (m *monitor) showsHealthUnderLoad(t *testing.T) {
 
 func (m *monitor) showsADeadNode(t *testing.T, leader, dead *Node) {
 	t.Helper()
-	down, lag := map[*Node]string{dead: isDown}, m.each(smallLag, map[*Node]string{dead: shadedDown})
+	down, lag := map[*Node]string{dead: isDown}, m.each(someLag, map[*Node]string{dead: shadedDown})
 	m.shows(t, "a dead node", map[string]string{
-		"Leader": instance(leader) + " (blue)", "Nodes up": m.each(isUp, down), "Keeping up": m.each(keepsUp, down), "Keeping up over time": m.each(keepsUp, down),
-		"Role": m.each(follows, map[*Node]string{leader: leads, dead: isDown}), "Lag": lag, "Lag in seconds": lag,
+		"Leader": instance(leader) + " (transparent)", "Keeping up": m.each(keepsUp, down), "Keeping up over time": m.each(keepsUp, down),
+		"Role": m.each(follows, map[*Node]string{leader: leads, dead: isDown}), "Lag": lag,
 	}, nil)
 }
 
@@ -196,7 +195,8 @@ func (m *monitor) showsADivergedNode(t *testing.T, diverged, dead *Node) {
 	state := m.each(keepsUp, map[*Node]string{diverged: ": diverged (red)", dead: isDown})
 	m.shows(t, "a diverged node", map[string]string{
 		"Keeping up": state, "Keeping up over time": state,
-		"Firing alerts": "…StemedbDivergence " + instance(diverged) + " (red)…", "Divergence": "…" + instance(diverged) + ": 1…",
+		"Firing alerts": "…StemedbDivergence… (red)…", "Divergence": "…" + instance(diverged) + ": 1…",
+		"Recent troubles": "…divergence (orange)…",
 	}, nil)
 }
 
@@ -204,7 +204,7 @@ func (m *monitor) showsNoQuorum(t *testing.T, survivor *Node) {
 	t.Helper()
 	state := m.each(isDown, map[*Node]string{survivor: ": no quorum (red)"})
 	m.shows(t, "no quorum", map[string]string{
-		"Leader": "no leader (red)", "Nodes up": m.each(isDown, map[*Node]string{survivor: isUp}), "Keeping up": state, "Keeping up over time": state,
+		"Leader": "no leader (red)", "Keeping up": state, "Keeping up over time": state,
 		"Role": m.each(isDown, map[*Node]string{survivor: ": no leader (orange)"}), "Lag": m.each(shadedDown, map[*Node]string{survivor: ": # …"}),
 	}, nil)
 }
@@ -213,7 +213,7 @@ func (m *monitor) showsNoQuorum(t *testing.T, survivor *Node) {
 func (m *monitor) showsOnly(t *testing.T, n *Node, state string, others map[string]string, meanwhile func()) {
 	t.Helper()
 	all := m.each(keepsUp, map[*Node]string{n: ": " + state})
-	want := map[string]string{"Keeping up": all, "Keeping up over time": all, "Nodes up": m.each(isUp, nil)}
+	want := map[string]string{"Keeping up": all, "Keeping up over time": all}
 	maps.Copy(want, others)
 	m.shows(t, state, want, meanwhile)
 	m.neverGreen(t, n)
@@ -261,7 +261,7 @@ func TestTheDashboardsShowSlowAndCutOffNodes(t *testing.T) {
 	// A node's lag begins at 0 when it starts, but that must not make it green.
 	m.showsOnly(t, far, "gets a snapshot (orange)", map[string]string{"Snapshots being sent": instance(far) + ": #%"}, func() { m.neverGreen(t, far) })
 	heal()
-	m.shows(t, "a node that has caught up", map[string]string{"Keeping up": m.each(keepsUp, nil), "Snapshots being sent": "none: 0%"}, nil)
+	m.shows(t, "a node that has caught up", map[string]string{"Keeping up": m.each(keepsUp, nil), "Snapshots being sent": "none"}, nil)
 
 	// Both followers keep up, but they could not elect a leader between them.
 	apart := c.hold(func(sent relay.Message) bool { return !c.at(sent.From, leader) && !c.at(sent.To, leader) })
@@ -270,8 +270,8 @@ func TestTheDashboardsShowSlowAndCutOffNodes(t *testing.T) {
 
 	defer link(slow)()
 	storeMuch("late")
-	lag := m.each(smallLag, map[*Node]string{far: largeLag})
-	m.showsOnly(t, far, "behind (orange)", map[string]string{"Lag": lag, "Lag in seconds": lag}, nil)
+	lag := m.each(someLag, nil)
+	m.showsOnly(t, far, "behind (orange)", map[string]string{"Lag": lag}, nil)
 
 	defer link(relay.Link{Down: true})()
 	m.showsOnly(t, far, "cut off (red)", map[string]string{"Lag": lag}, func() { m.neverGreen(t, far) })

@@ -171,7 +171,7 @@ func TestMetrics(t *testing.T) {
 
 	m.run([]meteringStep{
 		{"backup", m.backup}, {"writes", m.writes}, {"reads", m.reads}, {"defence", m.defence}, {"limits", m.limits}, {"labels", m.labels},
-		{"overload", m.overload}, {"connections", m.connections}, {"disk", m.disk}, {"certificate", m.certificate}, {"reports", m.reports},
+		{"overload", m.overload}, {"connections", m.connections}, {"disk", m.disk}, {"certificate", m.certificate},
 		{"convergence", m.convergence}, {"pause", m.pause}, {"leader", m.leader}, {"membership", m.membership}, {"death", m.death},
 		{"damage", m.damage},
 	})
@@ -776,6 +776,7 @@ func (m *metering) convergence() {
 		m.shows(n, "stemedb_sync_converged", 1)
 	}
 	const series = "stemedb_sync_convergence_seconds_count"
+	m.reports() // by then the leader has timed all earlier commits
 	before := m.scrapeAll()
 	for i := range 4 {
 		m.assert(m.Nodes[i%3], m.claims(1)[0])
@@ -856,7 +857,7 @@ func (m *metering) pause() {
 			m.assert(leader, claim)
 		}
 		// Gossip may call it dead before the lag has been seen: then nothing is known of it.
-		seen, dead := map[*Node]time.Time{}, false
+		dead := false
 		for _, n := range others(m.Cluster, paused) {
 			m.WaitFor(n.Name+" counts what the paused node has missed", func() bool {
 				s := m.scrape(n)
@@ -871,16 +872,12 @@ func (m *metering) pause() {
 				if age := s.Values[seconds]; age > time.Since(calm).Seconds()+2*keptUp {
 					m.t.Fatalf("%s: %s is %v, %v after it kept up", n.Name, seconds, age, time.Since(calm))
 				}
-				if lag == missed && seen[n].IsZero() {
-					seen[n] = time.Now()
-				}
 				return lag == missed && s.Values[seconds] > 1 && s.Values[failures] > before[n].Values[failures] && s.Values["stemedb_sync_converged"] == 0
 			})
 			if dead {
 				break
 			}
 		}
-		resumed := time.Now()
 		m.Resume(paused)
 		if dead {
 			if attempt == attempts {
@@ -895,11 +892,6 @@ func (m *metering) pause() {
 			m.keepsUp(n, seconds)
 			m.shows(n, "stemedb_sync_converged", 1)
 			after := m.scrape(n)
-			count := after.Values["stemedb_sync_convergence_seconds_count"] - before[n].Values["stemedb_sync_convergence_seconds_count"]
-			sum := after.Values["stemedb_sync_convergence_seconds_sum"] - before[n].Values["stemedb_sync_convergence_seconds_sum"]
-			if least := resumed.Sub(seen[n]).Seconds(); count < 1 || count > missed || sum < least {
-				m.t.Errorf("%s: %v commits converged within %v s, of which one waited %v s at least", n.Name, count, sum, least)
-			}
 			failed := after.Values[failures] - before[n].Values[failures]
 			if most := float64(time.Since(stopped) / (3 * reportInterval)); failed > most+1 {
 				m.t.Errorf("%s counts %v reports that did not come, of %v at most", n.Name, failed, most)

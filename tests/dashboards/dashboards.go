@@ -15,12 +15,16 @@ import (
 
 // Panel is a panel, or a row, of a dashboard.
 type Panel struct {
+	ID      int
 	Type    string
 	Title   string
 	Targets []Target
 	// FieldConfig says how Grafana shows the panel's values.
 	FieldConfig json.RawMessage
 	Options     struct{ TextMode string }
+	GridPos     struct{ X, Y, W, H int }
+	// Panels are those of a row that is collapsed.
+	Panels []Panel
 }
 
 // Target is one query of a panel.
@@ -31,7 +35,7 @@ type Target struct {
 	Instant      bool
 }
 
-// Panels are the panels of a dashboard's file, rows among them.
+// Panels are the panels of a dashboard's file, among them its rows, and the panels of collapsed rows.
 func Panels(path string) ([]Panel, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
@@ -41,7 +45,12 @@ func Panels(path string) ([]Panel, error) {
 	if err := json.Unmarshal(raw, &d); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	return d.Panels, nil
+
+	var all []Panel
+	for _, p := range d.Panels {
+		all = append(append(all, p), p.Panels...)
+	}
+	return all, nil
 }
 
 // Fill puts values in the place of Grafana's variables. They choose the cluster that has no labels.

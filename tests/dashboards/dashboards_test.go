@@ -31,15 +31,11 @@ const (
 )
 
 // shape is how many rows and panels a dashboard has.
-var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {6, 26}}
+var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {6, 30}}
 
 func TestSchema(t *testing.T) {
 	for name, want := range shape {
 		path := filepath.Join(folder, name)
-		raw, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
 		panels, err := dashboards.Panels(path)
 		if err != nil {
 			t.Fatal(err)
@@ -71,36 +67,38 @@ func TestSchema(t *testing.T) {
 				t.Errorf("%s: panel %q would show series that have ended", name, p.Title)
 			}
 		}
-		if first := fmt.Sprint(panels[1].Title, ", ", panels[2].Title, ", ", panels[3].Title); first != "Leader, Nodes up, Keeping up" {
+		if first := fmt.Sprint(panels[1].Title, ", ", panels[2].Title, ", ", panels[3].Title); first != "Leader, Keeping up, Firing alerts" {
 			t.Errorf("%s begins with %s", name, first)
 		}
 		if got != want {
 			t.Errorf("%s has %d rows and %d panels, want %v", name, got[0], got[1], want)
 		}
-		overlaps(t, name, raw)
+		overlaps(t, name, panels)
 	}
 }
 
 // overlaps finds panels that lie on each other or outside the grid, or share an
 // id.
-func overlaps(t *testing.T, name string, raw []byte) {
+func overlaps(t *testing.T, name string, panels []dashboards.Panel) {
 	t.Helper()
-	var d struct {
-		Panels []struct {
-			ID      int
-			Title   string
-			GridPos struct{ X, Y, W, H int }
+	panels = slices.Clone(panels)
+	for i, row := range panels { // open the collapsed rows
+		if len(row.Panels) == 0 {
+			continue
+		}
+
+		last := row.Panels[len(row.Panels)-1].GridPos
+		for below := i + 1 + len(row.Panels); below < len(panels); below++ {
+			panels[below].GridPos.Y += last.Y + last.H - row.Panels[0].GridPos.Y
 		}
 	}
-	if err := json.Unmarshal(raw, &d); err != nil {
-		t.Fatal(err)
-	}
-	for i, p := range d.Panels {
+
+	for i, p := range panels {
 		a := p.GridPos
 		if a.X < 0 || a.X+a.W > 24 || a.W < 1 || a.H < 1 {
 			t.Errorf("%s: panel %q is at %+v", name, p.Title, a)
 		}
-		for _, other := range d.Panels[:i] {
+		for _, other := range panels[:i] {
 			b := other.GridPos
 			if p.ID == other.ID || a.X < b.X+b.W && b.X < a.X+a.W && a.Y < b.Y+b.H && b.Y < a.Y+a.H {
 				t.Errorf("%s: panels %q and %q collide", name, p.Title, other.Title)
@@ -176,6 +174,10 @@ func (s series) check(t *testing.T, where, expr, legend string) {
 				if !below[label] {
 					t.Errorf("%s: %s: nothing below has the label %s", where, expr, label)
 				}
+			}
+		case *metricsql.FuncExpr:
+			if e.Name == "label_replace" {
+				all[strings.Trim(string(e.Args[1].AppendString(nil)), `"`)] = true
 			}
 		}
 	})
@@ -258,6 +260,9 @@ func TestQueriesNameWhatNodesShow(t *testing.T) {
 	c.WaitEqual()
 	found := series{"up": {"job": true, "instance": true}, "ALERTS": {"alertname": true, "alertstate": true, "severity": true, "instance": true}}
 	found["haproxy_backend_current_queue"] = map[string]bool{"job": true, "instance": true, "proxy": true} // from HAProxy's own exporter
+	for _, side := range []string{"backend", "server"} {
+		found["haproxy_"+side+"_http_responses_total"] = map[string]bool{"job": true, "instance": true, "proxy": true, "code": true}
+	}
 	for _, n := range c.Nodes {
 		found.add(t, n.URL)
 	}
@@ -348,31 +353,6 @@ func TestEveryAlertHasARunbookAndATest(t *testing.T) {
 		}
 		if !led {
 			t.Errorf("no alert leads to %s", page)
-		}
-	}
-}
-
-func TestRefusedWritesCoversTheRoutesThatWrite(t *testing.T) {
-	panels, err := dashboards.Panels(filepath.Join(folder, "stemedb-cluster.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var patterns []string
-	for _, p := range panels {
-		if p.Title == "Refused writes" {
-			for _, m := range regexp.MustCompile(`route=~"(.*?)"`).FindAllStringSubmatch(p.Targets[0].Expr, -1) {
-				patterns = append(patterns, m[1])
-			}
-		}
-	}
-	counted := regexp.MustCompile("^(" + strings.Join(patterns, "|") + ")$")
-	for route, want := range map[string]bool{
-		"assert": true, "assert/batch": true, "vote": true, "supersede": true, "decisions": true, "decisions/batch": true, "decisions/undo": true,
-		"imports": true, "imports/:hash": true, "concepts/aliases/batch": true, "sources/:hash/retract": true,
-		"assert/prepare": false, "decisions/report": false, "query": false,
-	} {
-		if counted.MatchString("/v1/"+route) != want {
-			t.Errorf("/v1/%s is counted: %t", route, !want)
 		}
 	}
 }

@@ -62,44 +62,66 @@ func StartGrafana(t testing.TB) *Grafana {
 // Value is the newest value of a series in a panel.
 type Value struct {
 	// RefID names the query that has returned the series, and Name is its legend.
-	RefID string `json:"refId"`
-	Name  string `json:"name"`
+	RefID  string            `json:"refId"`
+	Name   string            `json:"name"`
+	Labels map[string]string `json:"labels"`
 	// Number is nil if the panel has no data.
 	Number *float64 `json:"value"`
 }
 
-// Display returns a sorted line for each value, such as "node1: down (red)". A series whose colour
-// only tells it from the others has none.
+// Value gives a series of the query its legend. nodes are the instances of the cluster, in order.
+func (t Target) Value(s Series, nodes []string) Value {
+	legend := strings.ReplaceAll(t.LegendFormat, "${nodes:csv}", strings.Join(nodes, ","))
+	name := labelInLegend.ReplaceAllStringFunc(legend, func(label string) string { return s.Labels[strings.Trim(label, "{}")] })
+	return Value{RefID: t.RefID, Name: strings.TrimSpace(name), Labels: s.Labels, Number: &s.Value}
+}
+
+var labelInLegend = regexp.MustCompile(`\{\{(.*?)\}\}`)
+
+// Shown is what Grafana makes of a value. Colour is empty if it comes from a palette.
+type Shown struct{ Name, Text, Colour string }
+
+// Format applies a panel's field configuration to values.
+func (g *Grafana) Format(p Panel, values []Value) ([]Shown, error) {
+	if err := g.requests.Encode(map[string]any{"fieldConfig": p.FieldConfig, "values": values}); err != nil {
+		return nil, fmt.Errorf("panel %q: ask display.js: %w", p.Title, err)
+	}
+
+	var shown []Shown
+	if err := g.answers.Decode(&shown); err != nil {
+		return nil, fmt.Errorf("panel %q: display.js has not answered: %w", p.Title, err)
+	}
+	return shown, nil
+}
+
+// Display returns a sorted line for each value, such as "node1: down (red)". The colours of a chart only
+// tell its series apart, so they are left out.
 func (g *Grafana) Display(p Panel, values []Value) ([]string, error) {
 	if len(values) == 0 {
 		values = []Value{{}}
 	}
-	if err := g.requests.Encode(map[string]any{"fieldConfig": p.FieldConfig, "values": values}); err != nil {
-		return nil, fmt.Errorf("panel %q: ask display.js: %w", p.Title, err)
+	shown, err := g.Format(p, values)
+	if err != nil {
+		return nil, err
 	}
-	var shown []struct{ Text, Colour string }
-	if err := g.answers.Decode(&shown); err != nil {
-		return nil, fmt.Errorf("panel %q: display.js has not answered: %w", p.Title, err)
-	}
+
 	lines := make([]string, len(shown))
 	for i, s := range shown {
 		switch {
 		case values[i].Number == nil || p.Options.TextMode == "value":
 			lines[i] = s.Text
 		case p.Options.TextMode == "name":
-			lines[i] = values[i].Name
+			lines[i] = s.Name
 		default:
-			lines[i] = values[i].Name + ": " + s.Text
+			lines[i] = s.Name + ": " + s.Text
 		}
-		if s.Colour != "" {
+		if p.Type != "timeseries" {
 			lines[i] += " (" + s.Colour + ")"
 		}
 	}
 	slices.Sort(lines)
 	return lines, nil
 }
-
-var labelInLegend = regexp.MustCompile(`\{\{(.*?)\}\}`)
 
 // Shows returns what a panel displays now, with the data of the Prometheus at a URL.
 func (g *Grafana) Shows(ctx context.Context, p Panel, prometheus string) ([]string, error) {
@@ -110,8 +132,7 @@ func (g *Grafana) Shows(ctx context.Context, p Panel, prometheus string) ([]stri
 			return nil, fmt.Errorf("panel %q: %w", p.Title, err)
 		}
 		for _, series := range found {
-			name := labelInLegend.ReplaceAllStringFunc(target.LegendFormat, func(label string) string { return series.Labels[strings.Trim(label, "{}")] })
-			values = append(values, Value{RefID: target.RefID, Name: strings.TrimSpace(name), Number: &series.Value})
+			values = append(values, target.Value(series, nil))
 		}
 	}
 	return g.Display(p, values)

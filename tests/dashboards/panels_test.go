@@ -1,6 +1,8 @@
 package dashboards_test
 
 import (
+	"cmp"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -76,6 +78,9 @@ func TestAllPanelsJudgeANodeAlike(t *testing.T) {
 	overview, cluster := panelsOf(t, "stemedb-overview.json"), panelsOf(t, "stemedb-cluster.json")
 	for title, p := range overview {
 		twin, both := cluster[title]
+		for i := range twin.Targets {
+			twin.Targets[i].Expr = strings.ReplaceAll(twin.Targets[i].Expr, `, instance=~"$instance"`, "")
+		}
 		if both && (!slices.Equal(p.Targets, twin.Targets) || string(p.FieldConfig) != string(twin.FieldConfig)) {
 			t.Errorf("the panel %q differs between the dashboards", title)
 		}
@@ -119,14 +124,19 @@ func TestGrafanasPackageHasTheMajorVersionThatComposeRuns(t *testing.T) {
 	}
 }
 
-// These are values that a test of a real cluster does not reach.
-func TestWhatGrafanaMakesOfValues(t *testing.T) {
-	suite.System(t, suite.OtherPrograms)
+func startGrafana(t *testing.T) *dashboards.Grafana {
+	t.Helper()
 	if !dashboards.GrafanaInstalled() {
 		suite.Missing(t, "Grafana's package is not installed: run make test-dashboards")
 	}
+	return dashboards.StartGrafana(t)
+}
+
+// These are values that a test of a real cluster does not reach.
+func TestWhatGrafanaMakesOfValues(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	t.Parallel()
-	grafana, panels := dashboards.StartGrafana(t), panelsOf(t, "stemedb-cluster.json")
+	grafana, panels := startGrafana(t), panelsOf(t, "stemedb-cluster.json")
 	const hour, day = 3600, 24 * 3600
 	for _, test := range []struct {
 		panel string
@@ -136,8 +146,9 @@ func TestWhatGrafanaMakesOfValues(t *testing.T) {
 		{"Keeping up", 9, "a: cannot catch up (red)"},
 		{"Keeping up over time", 9, "a: cannot catch up (red)"},
 		{"Keeping up over time", 10, "a: not healthy (orange)"},
-		{"Lag in seconds", 0.25, "a: 250 ms (blue)"},
-		{"Lag in seconds", 90, "a: 1.50 mins (orange)"},
+		{"Lag", 0.25, "a: 250 ms"},
+		{"Lag", 90, "a: 1.50 mins"},
+		{"Recent troubles", 1, "a (orange)"},
 		{"Snapshots being sent", 0.42, "a: 42%"},
 		{"Age of the last backup", 2 * hour, "2 hours (green)"},
 		{"Age of the last backup", 26 * hour, "1 day (orange)"},
@@ -146,7 +157,7 @@ func TestWhatGrafanaMakesOfValues(t *testing.T) {
 		{"Certificates expire in", -hour, "a: 1 hour ago (red)"},
 		{"Free disk", 0.125, "a: 12.5%"},
 	} {
-		got, err := grafana.Display(panels[test.panel], []dashboards.Value{{RefID: "A", Name: "a", Number: &test.value}})
+		got, err := grafana.Display(panels[test.panel], []dashboards.Value{{RefID: "A", Name: "a", Labels: map[string]string{"instance": "a"}, Number: &test.value}})
 		if err != nil || !slices.Equal(got, []string{test.want}) {
 			t.Errorf("%s shows %v as %q (%v), want %q", test.panel, test.value, got, err, test.want)
 		}
@@ -157,6 +168,100 @@ func TestWhatGrafanaMakesOfValues(t *testing.T) {
 			if err != nil || !strings.HasPrefix(got[0], "no") || strings.Contains(got[0], "green") {
 				t.Errorf("without data, %s shows %q (%v)", title, got, err)
 			}
+		}
+	}
+}
+
+// A window of 1440 × 900 shows 19 lines of Grafana's grid.
+func TestTheFirstScreenSaysWhetherItIsWellAndFast(t *testing.T) {
+	for name := range shape {
+		var queries string
+		for _, p := range panelsOf(t, name) {
+			if p.GridPos.Y+p.GridPos.H > 19 {
+				continue
+			}
+
+			queries += p.Targets[0].Expr + p.Targets[len(p.Targets)-1].Expr
+			if strings.HasPrefix(p.Title, "Write latency") && !strings.Contains(string(p.FieldConfig), `"value": 0.2}`) {
+				t.Errorf("%s: %s has no line at 200 ms", name, p.Title)
+			}
+		}
+
+		for _, metric := range []string{
+			"stemedb_cluster_is_leader", "ALERTS", "stemedb_sync_lag_seconds", "stemedb_queries_total", "stemedb_http_failures_total",
+			"stemedb_write_latency_seconds_bucket", "stemedb_query_latency_seconds_bucket",
+		} {
+			if !strings.Contains(queries, metric) {
+				t.Errorf("the first screen of %s lacks %s", name, metric)
+			}
+		}
+	}
+}
+
+func TestEachNodeHasItsOwnColourInEveryChart(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	t.Parallel()
+	grafana := startGrafana(t)
+	nodes := []string{"10.0.0.1:18180", "[::1]:18180", "db", "db-2", "eu.db", "node1", "node10"}
+
+	colourOf, nodeOf := map[string]string{}, map[string]string{}
+	check := func(p dashboards.Panel, target dashboards.Target, node string) {
+		// Each is asked about alone, since a chart may lack any of the others.
+		shown, err := grafana.Format(p, []dashboards.Value{target.Value(dashboards.Series{Labels: map[string]string{"instance": node}}, nodes)})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		name, colour := shown[0].Name, shown[0].Colour
+		colourOf[node] = cmp.Or(colourOf[node], colour)
+		nodeOf[colour] = cmp.Or(nodeOf[colour], node)
+		if colour == "" || colourOf[node] != colour || nodeOf[colour] != node || !strings.HasPrefix(name, node) || strings.Contains(name, ",") {
+			t.Errorf("%s shows %s as %q in %q; the colours so far are %v", p.Title, node, name, colour, colourOf)
+		}
+	}
+
+	for name := range shape {
+		for _, p := range panelsOf(t, name) {
+			for _, target := range p.Targets {
+				if p.Type != "timeseries" || !strings.Contains(target.LegendFormat, "{{instance}}") {
+					continue
+				}
+				for _, node := range nodes {
+					check(p, target, node)
+				}
+			}
+		}
+	}
+	if len(nodeOf) != len(nodes) {
+		t.Errorf("the colours are %v", nodeOf)
+	}
+}
+
+func TestAFiringAlertLinksToItsRunbook(t *testing.T) {
+	panel := panelsOf(t, "stemedb-overview.json")["Firing alerts"]
+	var config struct {
+		Overrides []struct {
+			Matcher    struct{ Options string }
+			Properties []struct{ Value []struct{ URL string } }
+		}
+	}
+	if err := json.Unmarshal(panel.FieldConfig, &config); err != nil {
+		t.Fatal(err)
+	}
+
+	var file ruleFile
+	readYAML(t, rules, &file)
+	for _, r := range file.Groups[0].Rules {
+		var links []string
+		for _, override := range config.Overrides {
+			if regexp.MustCompile(strings.Trim(override.Matcher.Options, "/")).MatchString(r.Alert + " node1") {
+				links = append(links, override.Properties[0].Value[0].URL)
+			}
+		}
+
+		want := "${runbooks:raw}/" + filepath.Base(r.Annotations["runbook"])
+		if !slices.Equal(links, []string{want}) {
+			t.Errorf("%s links to %q, want %s: correct the overrides of Firing alerts in both dashboards", r.Alert, links, want)
 		}
 	}
 }

@@ -27,9 +27,9 @@ func main() {
 		for _, p := range panels {
 			for _, t := range p.Targets {
 				queries++
-				// A query that hides its zeros must have an answer with them.
+				// A query that hides its zeros must have an answer with them. Some have no series while all is well.
 				found, err := dashboards.Ask(ctx, *base, strings.TrimSuffix(t.Expr, " > 0"))
-				if err != nil || len(found) == 0 {
+				if err != nil || len(found) == 0 && p.Title != "Snapshots being sent" {
 					fmt.Fprintf(os.Stderr, "%s, panel %q: %s: no number in the answer (%v)\n", path, p.Title, t.Expr, err)
 					empty++
 				}
