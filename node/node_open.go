@@ -168,10 +168,7 @@ func (n *Node) startRaft() error {
 	if err != nil {
 		return fmt.Errorf("cache the raft log: %w", err)
 	}
-	n.stopwatch, err = convergence.NewStopwatch(time.Now, n.cfg.Registerer)
-	if err != nil {
-		return err
-	}
+	n.stopwatch = convergence.NewStopwatch(time.Now)
 	n.raftNet = n.transport.RaftTransport(conf.Logger, n.rules(cached))
 	n.wireForRaft()
 	n.storage.disk.Start() // raft may write its term before it has started
@@ -196,6 +193,9 @@ func (n *Node) startSync() (err error) {
 	})
 	if err != nil {
 		return fmt.Errorf("start the comparison of nodes: %w", err)
+	}
+	if err := n.stopwatch.Register(n.cfg.Registerer); err != nil {
+		return err
 	}
 	host := n.cfg.AdvertiseHost
 	if host == "" {

@@ -49,10 +49,10 @@ type Progress struct {
 	Followers map[string]time.Duration
 }
 
-// NewStopwatch makes a stopwatch and registers its histogram, unless registerer is nil. now is a monotonic clock.
-func NewStopwatch(now func() time.Time, registerer prometheus.Registerer) (*Stopwatch, error) {
+// NewStopwatch makes a stopwatch. now is a monotonic clock.
+func NewStopwatch(now func() time.Time) *Stopwatch {
 	start := now()
-	s := &Stopwatch{
+	return &Stopwatch{
 		clock: func() time.Duration { return now().Sub(start) },
 		histogram: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "stemedb_sync_convergence_seconds",
@@ -60,14 +60,18 @@ func NewStopwatch(now func() time.Time, registerer prometheus.Registerer) (*Stop
 			Buckets: prometheus.ExponentialBuckets(0.00125, 2, 17),
 		}),
 	}
+}
+
+// Register exports the histogram, unless registerer is nil.
+func (s *Stopwatch) Register(registerer prometheus.Registerer) error {
 	if registerer == nil {
-		return s, nil
+		return nil
 	}
 
 	if err := registerer.Register(s.histogram); err != nil {
-		return nil, fmt.Errorf("register the metric of convergence: %w", err)
+		return fmt.Errorf("register the metric of convergence: %w", err)
 	}
-	return s, nil
+	return nil
 }
 
 // Applied notes that this node has just applied the log up to an index, and how long that batch took.

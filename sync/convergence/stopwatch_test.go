@@ -54,9 +54,8 @@ func newSimulation(t *testing.T, followers ...member) *simulation {
 	s := &simulation{events: map[time.Duration][]func(){}}
 	for i, m := range append([]member{{takes: leaderTook}}, followers...) {
 		n := &simulated{member: m, name: string(rune('a' + i)), registry: prometheus.NewRegistry()}
-		var err error
-		n.watch, err = NewStopwatch(func() time.Time { return time.Unix(int64(i)*86400, 0).Add(s.now) }, n.registry)
-		if err != nil {
+		n.watch = NewStopwatch(func() time.Time { return time.Unix(int64(i)*86400, 0).Add(s.now) })
+		if err := n.watch.Register(n.registry); err != nil {
 			t.Fatal(err)
 		}
 		s.nodes = append(s.nodes, n)
