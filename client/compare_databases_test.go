@@ -38,6 +38,29 @@ func (n namedNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprint(w, "{}")
 }
 
+func TestAStrayNodeGetsNoWriteOrBackupWhileTheOthersHaveNoLeader(t *testing.T) {
+	var writes atomic.Int32
+	var urls []string
+	for _, node := range []namedNode{{cluster: "a", database: "a", unready: true}, {cluster: "a", database: "a", unready: true}, {cluster: "b", database: "b"}} {
+		node.writes = &writes
+		server := httptest.NewServer(node)
+		defer server.Close()
+		urls = append(urls, server.URL)
+	}
+
+	db, err := client.New(urls, client.CompareDatabases())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+
+	_, wrote := db.SetAlias(t.Context(), &assertion.Alias{Name: "a", Canonical: "b"})
+	_, backedUp := db.Backup(t.Context(), client.BackupOptions{})
+	if !errors.Is(wrote, client.ErrSeveralDatabases) || !errors.Is(backedUp, client.ErrSeveralDatabases) || writes.Load() > 0 {
+		t.Errorf("%d writes; the write: %v; the backup: %v", writes.Load(), wrote, backedUp)
+	}
+}
+
 func TestDatabasesAreComparedBeforeAWrite(t *testing.T) {
 	for name, tc := range map[string]struct {
 		nodes  [2]namedNode
