@@ -232,9 +232,9 @@ func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, b *b
 			return 0, 0, fmt.Errorf("look at the erasures in %s: %w", c.path, err)
 		}
 		if removed > 0 {
-			doubts = append(doubts, fmt.Sprintf("another cluster has erased %d of this backup's records, as %s lists: give --skip-erasures %s if that is a copy "+
-				"or another database, or --accept-erasures %[3]s if it is this database before or after a restore; only if the cluster that you are restoring "+
-				"is itself a copy, and never for production, --skip-erasures %[3]s,%[4]s also covers its later restores", removed, c.path, c.id, stagingChoice))
+			doubts = append(doubts, fmt.Sprintf("another cluster has erased %d of this backup's records, as %s lists: give --accept-erasures %s if that is "+
+				"production before or after a restore; --skip-erasures %[3]s,%[4]s if both it and the cluster that you are restoring are copies for staging, "+
+				"which stays valid for later restores; or --skip-erasures %[3]s if it is any other copy or database", removed, c.path, c.id, stagingChoice))
 		}
 	}
 	if len(doubts) > 0 {
