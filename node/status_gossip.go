@@ -94,8 +94,9 @@ func (r *reporter) timing() *gossip.Timing {
 	delay := r.lag.delay()
 	r.tracker.OwnDelay(r.id, delay)
 
+	followers := convergence.Reporting(r.roster.RoundTrips(), r.gossip.Members())
 	measured := r.stopwatch.Tick(convergence.Progress{
-		Commit: r.consensus.CommitIndex(), Applied: r.fsm.AppliedIndex(), Leads: r.consensus.leads(), Followers: r.roster.RoundTrips(),
+		Commit: r.consensus.CommitIndex(), Applied: r.fsm.AppliedIndex(), Leads: r.consensus.leads(), Followers: followers,
 	})
 	measured.Delay = delay
 	return &measured

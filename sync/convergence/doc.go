@@ -16,6 +16,9 @@
 //     by itself only from the first sync failure on. Peer.LagSeconds bounds the age of the peer's data
 //     instead, so it includes the ages of the last probe and of the last report.
 //   - The time to converge runs from a commit until the last node that answers the leader has applied it.
+//     A node that gossip has lost is not waited for, and after maxWait the commit's age counts as its time.
+//     Where UDP is blocked, the time is too long by about a round trip, because each report first has to
+//     open a TCP connection.
 //   - The cluster has converged when every live peer has reported applying all that this node knows
 //     to be committed. Under constant writes that is rare.
 //   - A divergence is a different digest at the same log index, and is always a fault. It is

@@ -14,6 +14,10 @@ import (
 // maxSamples bounds the commits that are timed at once, so that a report still fits into a packet.
 const maxSamples = 16
 
+// maxWait is how long a commit is timed. After that its age counts as its time, so that a node that is stuck shows
+// as slow convergence, and not as a cluster without writes.
+const maxWait = 10 * time.Second
+
 // Stopwatch measures the time to converge. With each report the leader picks its newest commit, and asks the others
 // how long ago they applied it. It passes the results on, so that every node has the same histogram.
 //
@@ -45,8 +49,21 @@ type sample struct {
 type Progress struct {
 	Commit, Applied uint64
 	Leads           bool
-	// Followers has the round trip to each member that answers the leader, by its id.
+	// Followers has the round trip to each member that the leader waits for, by its id. See Reporting.
 	Followers map[string]time.Duration
+}
+
+// Reporting keeps the round trips to those members that gossip calls alive. Another may answer Raft, but its
+// reports do not arrive.
+func Reporting(roundTrips map[string]time.Duration, members []gossip.Member) map[string]time.Duration {
+	followers := map[string]time.Duration{}
+	for _, m := range members {
+		trip, answers := roundTrips[m.Of()]
+		if answers && m.State == gossip.Alive {
+			followers[m.Of()] = trip
+		}
+	}
+	return followers
 }
 
 // NewStopwatch makes a stopwatch. now is a monotonic clock.
@@ -56,7 +73,7 @@ func NewStopwatch(now func() time.Time) *Stopwatch {
 		clock: func() time.Duration { return now().Sub(start) },
 		histogram: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "stemedb_sync_convergence_seconds",
-			Help:    "Time from a commit until the last node that answers the leader has applied it. The leader times one commit for each of its reports, and tells the other nodes.",
+			Help:    "Time from a commit until the last node that answers the leader has applied it, or about 10 s if one takes longer. The leader times one commit for each of its reports, and tells the other nodes.",
 			Buckets: prometheus.ExponentialBuckets(0.00125, 2, 17),
 		}),
 	}
@@ -178,7 +195,7 @@ func (s *Stopwatch) begin(index uint64) {
 	s.samples = append(s.samples, c)
 }
 
-// finish ends the samples that wait for nobody any more, and returns their times.
+// finish ends the samples that wait for nobody any more or have waited too long, and returns their times.
 func (s *Stopwatch) finish() []time.Duration {
 	var times []time.Duration
 	var open []*sample
@@ -193,8 +210,12 @@ func (s *Stopwatch) finish() []time.Duration {
 			c.applied = max(c.applied, own.ended)
 		}
 
+		waits := !applied || len(c.awaited) > 0
+		age := s.clock() - c.committed
 		switch {
-		case !applied || len(c.awaited) > 0:
+		case waits && age >= maxWait:
+			times = append(times, age)
+		case waits:
 			open = append(open, c)
 		case !c.forgotten:
 			times = append(times, c.applied-c.committed)

@@ -25,6 +25,7 @@ type member struct {
 	oneWay time.Duration // between it and the leader
 	phase  time.Duration // of its reports
 	dies   time.Duration // 0 if it does not; the leader notices that two seconds later
+	muted  time.Duration // when its gossip is blocked, or 0; gossip loses it five seconds later
 	old    bool          // it runs 0.10
 	loses  bool          // every third report of it is lost
 }
@@ -96,14 +97,27 @@ func (s *simulation) write() {
 	}
 }
 
-func (s *simulation) report(from *simulated) {
-	leader := s.nodes[0]
-	progress := Progress{Commit: from.applied, Applied: from.applied, Leads: from == leader, Followers: map[string]time.Duration{}}
+// followers are those that the leader waits for. Gossip is slower than Raft to lose a dead node, and here it never does.
+func (s *simulation) followers() map[string]time.Duration {
+	roundTrips := map[string]time.Duration{}
+	var members []gossip.Member
 	for _, n := range s.nodes[1:] {
 		if n.dies == 0 || s.now < n.dies+2*time.Second {
-			progress.Followers[n.name] = 2 * n.oneWay
+			roundTrips[n.name] = 2 * n.oneWay
 		}
+
+		state := gossip.Alive
+		if n.muted > 0 && s.now >= n.muted+5*time.Second {
+			state = gossip.Dead
+		}
+		members = append(members, gossip.Member{Meta: gossip.Meta{NodeID: n.name}, State: state})
 	}
+	return Reporting(roundTrips, members)
+}
+
+func (s *simulation) report(from *simulated) {
+	leader := s.nodes[0]
+	progress := Progress{Commit: from.applied, Applied: from.applied, Leads: from == leader, Followers: s.followers()}
 
 	report := gossip.Report{NodeID: from.name, Index: from.applied}
 	if !from.old {
@@ -116,7 +130,7 @@ func (s *simulation) report(from *simulated) {
 	from.reports++
 	for _, to := range s.nodes {
 		switch way := from.oneWay + to.oneWay; {
-		case to == from, from.loses && from.reports%3 == 0:
+		case to == from, from.loses && from.reports%3 == 0, from.muted > 0 && s.now >= from.muted:
 		case way == 0:
 			to.watch.Observe(report)
 		default:
@@ -180,7 +194,8 @@ func TestWhoHoldsUpConvergence(t *testing.T) {
 		"a node of 0.10":             {member{takes: 5 * ms, phase: 60 * ms, old: true}, 10 * ms, 10 * ms, 20},
 		"a slow node of 0.10":        {member{takes: time.Second, phase: 60 * ms, old: true}, time.Second - interval, time.Second, 20},
 		"a node that is far behind":  {member{takes: 9 * time.Second}, 9 * time.Second, 9 * time.Second, maxSamples},
-		"a node that never gets far": {member{takes: never}, 0, 0, 0},
+		"a node that never gets far": {member{takes: never}, maxWait, maxWait + interval, maxSamples},
+		"a node without gossip":      {member{takes: 5 * ms, muted: 2 * time.Second}, 10 * ms, 10 * ms, 20},
 	} {
 		s := newSimulation(t, quick, test.other)
 		s.run(5*time.Second, 20*ms)
