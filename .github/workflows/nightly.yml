@@ -92,11 +92,11 @@ jobs:
             curl --fail --silent --show-error --max-time 10 --retry 12 --retry-delay 5 --retry-all-errors \
               --user "admin:$(cat deploy/secrets/grafana-password)" "http://localhost:13000/api/$1" "${@:2}"
           }
-          query=$(grafana dashboards/uid/stemedb-overview | jq --exit-status '.dashboard.panels[] | select(.title == "Nodes up") | .targets[0]
+          query=$(grafana dashboards/uid/stemedb-overview | jq --exit-status '.dashboard.panels[] | select(.title == "Keeping up") | .targets[0]
             | .datasource.uid = "prometheus" | .expr |= gsub("[$](namespace|cluster)"; "") | {from: "now-5m", to: "now", queries: [.]}')
-          # Prometheus has data only after its first scrape.
+          # Prometheus has data only after its first scrape. The panel shows 5 as "keeps up".
           for _ in $(seq 12); do
-            grafana ds/query --json "$query" | jq --exit-status '[.results.A.frames[].data.values[1][0]] == [1, 1, 1]' && exit
+            grafana ds/query --json "$query" | jq --exit-status '[.results.A.frames[].data.values[1][0]] == [5, 5, 5]' && exit
             sleep 5
           done
           exit 1

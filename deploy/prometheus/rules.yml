@@ -73,8 +73,9 @@ groups:
           summary: "The cluster cannot count on {{ $labels.peer }}"
           runbook: docs/runbooks/member-unhealthy.md
 
-      # The age of the newest read index that a node has applied. Beyond read-timeout, which is
-      # 5 s by default, its default reads fail, and it is soon not ready.
+      # The time that a node's last probe took until its read index was applied, or the age of its
+      # oldest unanswered one. Beyond read-timeout, which is 5 s by default, its default reads
+      # fail, and it is soon not ready.
       # A node's own measure comes first, because to a node that is cut off all others seem
       # behind. The others speak for a node of 0.4, and for one that Prometheus does not reach.
       - alert: StemedbLag

@@ -58,6 +58,9 @@ func Fill(expr string) string {
 	return strings.NewReplacer("$__rate_interval", "5m", "$instance", ".*", "$namespace", "", "$cluster", "").Replace(expr)
 }
 
+// WithZeros returns a query without the " > 0" at its end that hides its zeros.
+func WithZeros(expr string) string { return strings.TrimSuffix(expr, " > 0") }
+
 // Series is one series in an answer of Prometheus.
 type Series struct {
 	Labels map[string]string

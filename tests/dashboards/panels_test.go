@@ -117,6 +117,40 @@ func TestEveryQueryReadsOnlyTheChosenCluster(t *testing.T) {
 	}
 }
 
+// In "a unless b > 0" the comparison hides no zeros, and without it the query never has an answer.
+func TestShowingTheZerosOfAQueryExcludesNothingMore(t *testing.T) {
+	for name := range shape {
+		for title, p := range panelsOf(t, name) {
+			for _, target := range p.Targets {
+				expr := dashboards.WithZeros(target.Expr)
+				parsed, err := metricsql.Parse(dashboards.Fill(expr))
+				if err != nil {
+					t.Fatalf("%s, %s: %v", name, title, err)
+				}
+
+				outermost, is := parsed.(*metricsql.BinaryOpExpr)
+				if is && outermost.Op == "unless" && expr != target.Expr {
+					t.Errorf("%s, %s: put parentheses around what follows unless", name, title)
+				}
+			}
+		}
+	}
+}
+
+func TestTheNightlyRunExpectsThreeNodesThatKeepUp(t *testing.T) {
+	workflow := readText(t, "../../.github/workflows/nightly.yml")
+	asked := regexp.MustCompile(`(?s)select\(\.title == "([^"]+)"\).* == \[(\d+), \d+, \d+\]`).FindStringSubmatch(workflow)
+	if asked == nil {
+		t.Fatal("it asks for no panel")
+	}
+
+	title, value := asked[1], asked[2]
+	meaning := regexp.MustCompile(`"` + value + `":\s*\{\s*"text":\s*"keeps up"`)
+	if !meaning.Match(panelsOf(t, "stemedb-overview.json")[title].FieldConfig) {
+		t.Errorf(`the overview has no panel %q that shows %s as "keeps up"`, title, value)
+	}
+}
+
 func TestGrafanasPackageHasTheMajorVersionThatComposeRuns(t *testing.T) {
 	image := regexp.MustCompile(`grafana/grafana:([0-9]+\.)`).FindStringSubmatch(readText(t, "../../docker-compose.yml"))
 	if image == nil || !strings.Contains(readText(t, "display/package.json"), `"@grafana/data": "`+image[1]) {

@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/tests/dashboards"
@@ -28,7 +27,7 @@ func main() {
 			for _, t := range p.Targets {
 				queries++
 				// A query that hides its zeros must have an answer with them. Some have no series while all is well.
-				found, err := dashboards.Ask(ctx, *base, strings.TrimSuffix(t.Expr, " > 0"))
+				found, err := dashboards.Ask(ctx, *base, dashboards.WithZeros(t.Expr))
 				if err != nil || len(found) == 0 && p.Title != "Snapshots being sent" {
 					fmt.Fprintf(os.Stderr, "%s, panel %q: %s: no number in the answer (%v)\n", path, p.Title, t.Expr, err)
 					empty++
