@@ -55,6 +55,16 @@ func ReadRoutes() (out []ReadRoute) {
 	return out
 }
 
+// TimedWrites lists the routes that count in the latency of writes.
+func TimedWrites() (out []string) {
+	for _, r := range routes() {
+		if r.writes() {
+			out = append(out, r.method+" "+r.path)
+		}
+	}
+	return out
+}
+
 // ForgetAccessState does what accessStateAge does by passing.
 func (s *Server) ForgetAccessState() { s.forgetAccessState() }
 

@@ -30,9 +30,11 @@ type Line interface {
 
 // waitsInLine reports whether the requests of a route take turns. All do but those with which an operator
 // watches and manages the cluster and its API keys, since those are needed most when it is overloaded.
-func (r *route) waitsInLine() bool {
-	manages := r.tag == tagOperations || r.tag == tagCluster || r.tag == tagKeys
-	return !manages || r.forClients
+func (r *route) waitsInLine() bool { return !r.manages() || r.forClients }
+
+// manages reports whether the route is about the node, the cluster or its API keys, and not about data.
+func (r *route) manages() bool {
+	return r.tag == tagOperations || r.tag == tagCluster || r.tag == tagKeys
 }
 
 // isAtReserve reports whether the remaining connections are kept for probes and operators. It does not matter

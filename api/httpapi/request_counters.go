@@ -3,11 +3,13 @@ package httpapi
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // writeTarget is the p99 of writes, in seconds, that the production checklist demands. A bucket ends there, so that
@@ -75,10 +77,24 @@ func (m *metrics) failed(c *call, code string) {
 	}
 }
 
-// writes reports whether the route stores claims or other records for clients.
+// writes reports whether the route stores claims or other records, and does not just manage the cluster or its keys.
+// Only a request that appends to the log can have an unknown outcome.
 func (r *route) writes() bool {
-	curates := r.access == auth.Review || r.access == auth.Describe
-	return r.method != http.MethodGet && (r.access.Writes() || curates)
+	return r.method != http.MethodGet && !r.manages() && slices.Contains(r.codes, v1.CodeOutcomeUnknown)
+}
+
+// timeWrite counts a write that has ended, unless a limit or an overload has refused it. Refusals are quick, so
+// many of them would hide how slow the other writes are.
+func (s *Server) timeWrite(c *call, err error) {
+	if err != nil {
+		code := fault.Of(err).Code
+		status := s.kinds[code].status
+		if code == v1.CodeOverloaded || status == http.StatusPreconditionRequired || status == http.StatusTooManyRequests {
+			return
+		}
+	}
+
+	s.metrics.writes.Observe(time.Since(c.arrived).Seconds())
 }
 
 // asked counts a read that began at a time and is answered now.

@@ -162,7 +162,7 @@ func (s *Server) handle(c *call, r *route) (err error) {
 		}()
 	}
 	if r.writes() {
-		defer func() { s.metrics.writes.Observe(time.Since(c.arrived).Seconds()) }()
+		defer func() { s.timeWrite(c, err) }()
 	}
 	for i := range r.params {
 		if p := &r.params[i]; p.hashOf != "" {
