@@ -48,14 +48,19 @@ type waitingConn struct {
 // limitedListener is a listener whose connections are bounded.
 type limitedListener struct {
 	net.Listener
-	*connections
+	server   *Server
+	secure   *tls.Config
 	accepted int
 }
 
-// Limit bounds the connections of a listener for a server of HTTPServer by
-// Config.MaxConnections.
-func (s *Server) Limit(l net.Listener) net.Listener {
-	return &limitedListener{Listener: l, connections: s.connections}
+// Listener prepares a listener for a server of HTTPServer. It bounds the connections by Config.MaxConnections, and
+// speaks TLS unless secure is nil.
+func (s *Server) Listener(l net.Listener, secure *tls.Config) net.Listener {
+	if secure != nil {
+		secure = secure.Clone()
+		secure.GetConfigForClient, secure.NextProtos = s.awaitHandshakeTurn, []string{"http/1.1"}
+	}
+	return &limitedListener{Listener: l, server: s, secure: secure}
 }
 
 // Accept implements net.Listener. It passes over connections whose clients have left: after a flood, serving those
@@ -76,9 +81,9 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 			continue
 		}
 
-		l.awaitRoom()
-		if l.admit(conn) {
-			return conn, nil
+		l.server.connections.awaitRoom()
+		if l.server.connections.admit(conn) {
+			return l.server.screen(conn, l.secure), nil
 		}
 		_ = conn.Close()
 	}
@@ -128,16 +133,13 @@ func (c *connections) admit(conn net.Conn) bool {
 	return true
 }
 
-// note is the http.Server's ConnState. A connection is new until its first
-// request's headers are there, and idle between requests.
+// note takes the state of a connection. It is new until its first request's headers are there, and idle between
+// requests.
 func (c *connections) note(conn net.Conn, state http.ConnState) {
-	if secured, ok := conn.(*tls.Conn); ok {
-		conn = secured.NetConn()
-	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	place, open := c.open[conn]
-	if !open { // evicted, or not of Limit
+	if !open { // evicted
 		return
 	}
 	if place != nil {
@@ -157,19 +159,25 @@ func (c *connections) note(conn net.Conn, state http.ConnState) {
 	}
 }
 
-// areNearlyAllBusy reports whether more than seven eighths of the allowed connections have a request under way.
-func (c *connections) areNearlyAllBusy() bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return len(c.open)-c.waiting.Len() > c.most-c.most/8
+// connectionUse says how busy the connections are.
+type connectionUse struct {
+	overload.Connections
+	// atReserve says that the remaining ones are kept for probes and operators. It does not matter whether the others
+	// wait for a turn, a leader, a body or an event.
+	atReserve bool
 }
 
 // describe calls connections scarce while more than three quarters of the allowed ones have a request under way.
-// The heaviest senders are refused from there on, which leaves an eighth to the others.
-func (c *connections) describe() overload.Connections {
+// The heaviest senders are refused from there on, which leaves an eighth to the others before the reserve begins.
+func (c *connections) describe() connectionUse {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return overload.Connections{Open: len(c.open), Scarce: len(c.open)-c.waiting.Len() > c.most-c.most/4}
+
+	busy := len(c.open) - c.waiting.Len()
+	return connectionUse{
+		Connections: overload.Connections{Open: len(c.open), Scarce: busy > c.most-c.most/4},
+		atReserve:   busy > c.most-c.most/8,
+	}
 }
 
 // count is the number of open connections.

@@ -33,7 +33,8 @@ func TestANewConnectionWaitsBeforeItEvictsOneInUse(t *testing.T) {
 		"its client keeps using it":     {meanwhile: []http.ConnState{http.StateActive, http.StateIdle}, wait: evictionAge, evicted: true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			l := limitedListener{Listener: dialler{}, connections: newConnections(1)}
+			server := &Server{connections: newConnections(1)}
+			l := server.Listener(dialler{}, nil)
 			first, err := l.Accept()
 			if err != nil {
 				t.Fatal(err)
@@ -43,7 +44,7 @@ func TestANewConnectionWaitsBeforeItEvictsOneInUse(t *testing.T) {
 			go func() {
 				for _, state := range test.meanwhile {
 					time.Sleep(step)
-					l.note(first, state)
+					server.noteState(first, state)
 				}
 			}()
 
@@ -53,8 +54,8 @@ func TestANewConnectionWaitsBeforeItEvictsOneInUse(t *testing.T) {
 			}
 
 			wait, evicted := time.Since(arrived), first.SetDeadline(time.Time{}) != nil
-			if wait != test.wait || evicted != test.evicted || l.count() != 1 {
-				t.Errorf("%s: waited %v, evicted %v, and %d connections are open", name, wait, evicted, l.count())
+			if wait != test.wait || evicted != test.evicted || server.connections.count() != 1 {
+				t.Errorf("%s: waited %v, evicted %v, and %d connections are open", name, wait, evicted, server.connections.count())
 			}
 		})
 	}

@@ -9,7 +9,8 @@
 //   - Parsing: media types, the limits of bodies and their lists, and strict query parameters.
 //   - Access: which API key or console session a request has (authenticate.go, sessions.go), what
 //     that may do (authorize.go), and what the request costs (quotas.go).
-//   - Which requests wait in the line of package overload, and when (overload.go).
+//   - Which requests wait in the line of package overload, and when (overload.go). A flood is refused before
+//     net/http reads it (early_refusal.go).
 //   - Which reads are heavy, and so have to share the processors (heavy_reads.go).
 //   - When a watch wakes: for its own events, for a heartbeat, and when it has to end (watch_hub.go).
 //   - Errors: each becomes an HTTP response in errors.go, by the table in error_codes.go.

@@ -2,6 +2,7 @@ package httpapi_test
 
 import (
 	"bufio"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -27,6 +28,11 @@ const patience = 20 * time.Second
 // before it starts.
 func (f *fixture) listening(tune func(*http.Server)) (address string) {
 	f.t.Helper()
+	return f.listeningWith(nil, tune)
+}
+
+func (f *fixture) listeningWith(secure *tls.Config, tune func(*http.Server)) (address string) {
+	f.t.Helper()
 	server := f.server.HTTPServer("")
 	if tune != nil {
 		tune(server)
@@ -36,7 +42,7 @@ func (f *fixture) listening(tune func(*http.Server)) (address string) {
 		f.t.Fatal(err)
 	}
 	done := make(chan error, 1)
-	go func() { done <- server.Serve(f.server.Limit(listener)) }()
+	go func() { done <- server.Serve(f.server.Listener(listener, secure)) }()
 	f.t.Cleanup(func() {
 		if err := errors.Join(server.Close(), <-done); !errors.Is(err, http.ErrServerClosed) {
 			f.t.Error(err)

@@ -37,31 +37,38 @@ func (r *route) manages() bool {
 	return r.tag == tagOperations || r.tag == tagCluster || r.tag == tagKeys
 }
 
-// isAtReserve reports whether the remaining connections are kept for probes and operators. It does not matter
-// whether the others wait for a turn, a leader, a body or an event.
-func (s *Server) isAtReserve() bool { return s.config.Line != nil && s.connections.areNearlyAllBusy() }
-
 // checkOnArrival refuses a request for which the node has no room, before it has cost anything.
 func (c *call) checkOnArrival() error {
-	s := c.server
-	if s.config.Line == nil {
+	if c.server.config.Line == nil {
 		return nil
 	}
 
-	// The secret is not checked yet. A wrong one can only get itself refused.
-	request := c.lineRequest()
-	if secret := presentedSecret(c.Request()); secret != "" && s.config.Auth.Enabled {
-		request.Sender = overload.Sender{APIKey: auth.IDOf(secret)}
-	}
-
-	if err := s.config.Line.TurnAway(request, s.connections.describe()); err != nil {
+	connections := c.server.connections.describe()
+	if err := c.turnAway(connections); err != nil {
 		c.limitWaitForBody()
 		return err
 	}
-	if s.isAtReserve() {
+	if connections.atReserve {
 		return c.refuseAtReserve()
 	}
 	return nil
+}
+
+// turnAway refuses the surplus of a sender that floods the node.
+func (c *call) turnAway(connections connectionUse) error {
+	s := c.server
+
+	// The secret is not checked yet. A wrong one can only get itself refused.
+	keyID := ""
+	if secret := presentedSecret(c.Request()); secret != "" && s.config.Auth.Enabled {
+		keyID = auth.IDOf(secret)
+	}
+
+	err := s.config.Line.TurnAway(c.lineRequestOf(keyID), connections.Connections)
+	if err != nil {
+		s.screenUntil.Store(time.Now().Add(screeningTime).UnixNano())
+	}
+	return err
 }
 
 // refuseAtReserve refuses a request that would hold a reserved connection. Its sender counts by address, because
@@ -82,7 +89,7 @@ func (c *call) limitWaitForBody() {
 func (s *Server) KeepReserve(frontEnd http.Handler) http.Handler {
 	refuse := s.observe(func(ctx echo.Context) error { return ctx.(*call).refuseAtReserve() })
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if s.isAtReserve() {
+		if s.config.Line != nil && s.connections.describe().atReserve {
 			_ = refuse(s.echo.NewContext(r, w)) // observe has answered the error
 			return
 		}
@@ -128,9 +135,17 @@ func (c *call) takeTurn(ctx context.Context) error {
 }
 
 func (c *call) lineRequest() overload.Request {
+	if c.key == nil {
+		return c.lineRequestOf("")
+	}
+	return c.lineRequestOf(c.key.ID)
+}
+
+// lineRequestOf counts a request without the id of a key by its address.
+func (c *call) lineRequestOf(keyID string) overload.Request {
 	request := overload.Request{Kind: overload.Kind{Route: c.Path(), Large: hasLargeBody(c.Request())}, Arrived: c.arrived}
-	if c.key != nil {
-		request.Sender.APIKey = c.key.ID
+	if keyID != "" {
+		request.Sender.APIKey = keyID
 		return request
 	}
 
@@ -173,10 +188,10 @@ func (c *call) refundRead() {
 	}
 }
 
-// AwaitHandshakeTurn is the GetConfigForClient of a server of HTTPServer, and leaves its tls.Config as it is. It runs
+// awaitHandshakeTurn is the GetConfigForClient of a Listener, and leaves its tls.Config as it is. It runs
 // when a client's hello has been read and before any key is computed, so a client that is silent or stalls is not
 // in the line.
-func (s *Server) AwaitHandshakeTurn(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+func (s *Server) awaitHandshakeTurn(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	if s.config.Line == nil {
 		return nil, nil
 	}

@@ -19,15 +19,26 @@ import (
 
 // secureServer serves HTTPS as a node does, and returns the settings with which a client trusts it.
 func secureServer(t *testing.T, f *fixture) (*httptest.Server, *tls.Config) {
+	secure, trust := testCertificate(t)
+	trust.ServerName = ""
+
 	server := httptest.NewUnstartedServer(nil)
 	server.Config = f.server.HTTPServer("")
-	server.TLS = &tls.Config{GetConfigForClient: f.server.AwaitHandshakeTurn}
-	server.StartTLS()
+	server.Listener = f.server.Listener(server.Listener, secure)
+	server.Start()
 	t.Cleanup(server.Close)
+	return server, trust
+}
+
+// testCertificate returns the settings of a server with httptest's certificate, and of a client that trusts it.
+func testCertificate(t *testing.T) (secure, trust *tls.Config) {
+	t.Helper()
+	owner := httptest.NewTLSServer(nil)
+	defer owner.Close()
 
 	roots := x509.NewCertPool()
-	roots.AddCert(server.Certificate())
-	return server, &tls.Config{RootCAs: roots}
+	roots.AddCert(owner.Certificate())
+	return &tls.Config{Certificates: owner.TLS.Certificates}, &tls.Config{RootCAs: roots, ServerName: "example.com"}
 }
 
 func handshake(t *testing.T, server *httptest.Server, config *tls.Config) error {
@@ -122,7 +133,7 @@ func TestAProbeThatOffersHTTP2IsServedWithAndWithoutALine(t *testing.T) {
 		server, trust := secureServer(t, newFixture(t, func(c *httpapi.Config) { c.Line = line }))
 		web := &http.Client{Transport: &http.Transport{TLSClientConfig: trust, ForceAttemptHTTP2: true, DisableKeepAlives: true}}
 
-		response, err := web.Get(server.URL + "/livez")
+		response, err := web.Get("https://" + server.Listener.Addr().String() + "/livez")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -75,6 +75,10 @@ type Server struct {
 	limits    *limits.Limits
 
 	connections *connections
+	// waitingRoutes has the method and the pattern of each route whose requests wait in line.
+	waitingRoutes map[[2]string]bool
+	// screenUntil is the unix time in nanoseconds until which requests may be refused before net/http sees them.
+	screenUntil atomic.Int64
 	// spendingLink is held while the use of a link that only this node accepts is recorded.
 	spendingLink sync.Mutex
 
@@ -138,8 +142,10 @@ func New(config Config) (*Server, error) {
 	if len(config.AllowedOrigins) > 0 {
 		s.echo.Use(s.cors)
 	}
+	s.waitingRoutes = map[[2]string]bool{}
 	for _, r := range s.routes {
 		s.patterns[r.path] = struct{}{}
+		s.waitingRoutes[[2]string{r.method, r.path}] = r.waitsInLine()
 		if r.endpoint != "" {
 			s.metrics.queries.WithLabelValues(r.endpoint)
 			s.metrics.latency.WithLabelValues(r.endpoint)
@@ -174,7 +180,7 @@ func (s *Server) HTTPServer(addr string) *http.Server {
 		Addr: addr, Handler: s,
 		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
-		Protocols: new(http.Protocols), ConnState: s.connections.note, ConnContext: s.withUserCheck,
+		Protocols: new(http.Protocols), ConnState: s.noteState, ConnContext: s.withUserCheck,
 		ErrorLog: slog.NewLogLogger(s.config.Logger.Handler(), slog.LevelWarn),
 	}
 	server.Protocols.SetHTTP1(true)

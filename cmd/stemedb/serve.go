@@ -313,14 +313,9 @@ func (p *process) listen(server *httpapi.Server) (net.Addr, error) {
 	p.web = server.HTTPServer(p.settings.HTTPAddr)
 	p.web.Handler = server.Guard(handler, p.settings.HostNames(listener.Addr()))
 	p.webEnded = make(chan error, 1)
-	serve := p.web.Serve
-	p.web.TLSConfig = p.settings.HTTPTLS()
-	if p.web.TLSConfig != nil {
-		p.web.TLSConfig.GetConfigForClient = server.AwaitHandshakeTurn
-		serve = func(l net.Listener) error { return p.web.ServeTLS(l, "", "") }
-	}
-	go func() { p.webEnded <- serve(server.Limit(listener)) }()
-	p.log.Info("http listening", "addr", listener.Addr().String(), "tls", p.web.TLSConfig != nil, "version", version.Number(), "commit", version.Commit())
+	secure := p.settings.HTTPTLS()
+	go func() { p.webEnded <- p.web.Serve(server.Listener(listener, secure)) }()
+	p.log.Info("http listening", "addr", listener.Addr().String(), "tls", secure != nil, "version", version.Number(), "commit", version.Commit())
 	return listener.Addr(), nil
 }
 

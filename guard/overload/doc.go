@@ -39,8 +39,8 @@
 //
 // # What it cannot do
 //
-// Reading and refusing a request costs nearly half as much as a cached answer, and a new connection costs more.
-// So refusals alone take all CPU time once clients offer two to three times as many such answers as the node can give.
+// Reading and refusing a request costs about a sixth of a cached answer, and a new connection costs more.
+// So refusals alone take all CPU time once clients offer about six times as many such answers as the node can give.
 // Only the kernel could drop requests for less, and it would drop the probes with them.
 //
 // # What it must never do

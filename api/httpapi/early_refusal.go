@@ -1,0 +1,187 @@
+package httpapi
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/labstack/echo/v4"
+)
+
+// A refusal through net/http's server costs a third of a cached answer, so refusals alone would fill a node that is
+// offered three times its capacity. While a node turns requests away, it therefore looks at each one as it comes off
+// the connection, and writes the same refusal itself. All that it does not refuse goes on to net/http, byte for byte.
+
+// screeningTime is for how long after a refusal on arrival the connections are screened.
+const screeningTime = time.Second
+
+// screenedConn is a client's connection, above its TLS if it has any.
+type screenedConn struct {
+	net.Conn
+	// accepted is the connection below TLS.
+	accepted net.Conn
+	server   *Server
+	// awaitsRequest says that net/http has answered a request, and that its next Read begins another.
+	awaitsRequest atomic.Bool
+}
+
+// screenedTLSConn has the methods by which net/http recognises TLS.
+type screenedTLSConn struct {
+	*screenedConn
+	secured *tls.Conn
+}
+
+func (c screenedTLSConn) HandshakeContext(ctx context.Context) error {
+	return c.secured.HandshakeContext(ctx)
+}
+
+func (c screenedTLSConn) ConnectionState() tls.ConnectionState { return c.secured.ConnectionState() }
+
+// screen wraps an accepted connection, in TLS too unless its configuration is nil.
+func (s *Server) screen(accepted net.Conn, secure *tls.Config) net.Conn {
+	if secure == nil {
+		return &screenedConn{Conn: accepted, accepted: accepted, server: s}
+	}
+
+	secured := tls.Server(accepted, secure)
+	return screenedTLSConn{&screenedConn{Conn: secured, accepted: accepted, server: s}, secured}
+}
+
+// noteState is the http.Server's ConnState. A connection's first request is left to net/http, which has already
+// begun to count the time for it.
+func (s *Server) noteState(conn net.Conn, state http.ConnState) {
+	if screened, ok := conn.(interface{ note(http.ConnState) }); ok {
+		screened.note(state)
+	}
+}
+
+func (c *screenedConn) note(state http.ConnState) {
+	c.awaitsRequest.Store(state == http.StateIdle)
+	c.server.connections.note(c.accepted, state)
+}
+
+// CloseWrite lets net/http end its side before it closes, so that the client can read the last answer.
+func (c *screenedConn) CloseWrite() error {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return errors.ErrUnsupported
+}
+
+// Read returns the next bytes that are not a refused request.
+func (c *screenedConn) Read(p []byte) (int, error) {
+	for {
+		n, err := c.Conn.Read(p)
+		if !c.awaitsRequest.Swap(false) || err != nil || !c.server.isScreening() {
+			return n, err
+		}
+
+		refused, err := c.refuse(p[:n])
+		if err != nil {
+			return 0, err
+		}
+		if !refused {
+			return n, nil
+		}
+		c.note(http.StateIdle)
+	}
+}
+
+func (s *Server) isScreening() bool { return time.Now().UnixNano() < s.screenUntil.Load() }
+
+// refuse answers a request if it is turned away.
+func (c *screenedConn) refuse(received []byte) (refused bool, err error) {
+	e := earlyExchanges.Get().(*earlyExchange) //nolint:forcetypeassert // the pool holds nothing else
+	defer earlyExchanges.Put(e)
+
+	request := e.parse(received)
+	if request == nil {
+		return false, nil
+	}
+
+	request.RemoteAddr = c.RemoteAddr().String()
+	if !c.server.refuseEarly(e, request) {
+		return false, nil
+	}
+
+	// The connection is idle again, also if its client reads nothing.
+	if err := c.SetDeadline(time.Now().Add(idleTimeout)); err != nil {
+		return true, err
+	}
+	_, err = c.Write(e.response)
+	return true, err
+}
+
+// refuseEarly writes the refusal of a request that is turned away. A browser's request needs the headers of CORS, and
+// a watch may need a stream, so those take the long way.
+func (s *Server) refuseEarly(w http.ResponseWriter, r *http.Request) bool {
+	ctx := s.echo.AcquireContext()
+	defer s.echo.ReleaseContext(ctx)
+
+	ctx.Reset(r, w)
+	s.echo.Router().Find(r.Method, echo.GetPath(r), ctx)
+	if !s.waitingRoutes[[2]string{r.Method, ctx.Path()}] || ctx.Path() == watchPath || r.Header["Origin"] != nil {
+		return false
+	}
+
+	arrival := call{Context: ctx, server: s}
+	refusal := arrival.turnAway(s.connections.describe())
+	if refusal == nil {
+		return false
+	}
+
+	_ = s.observe(func(echo.Context) error { return refusal })(ctx) // observe answers every error itself
+	return true
+}
+
+// earlyExchange has the buffers for reading a request and refusing it. It is the refusal's http.ResponseWriter.
+type earlyExchange struct {
+	received bytes.Reader
+	buffered bufio.Reader
+	header   http.Header
+	response []byte
+}
+
+var earlyExchanges = sync.Pool{New: func() any { return &earlyExchange{header: http.Header{}} }}
+
+// parse returns nil unless the bytes are exactly one request, after whose answer the connection stays open.
+func (e *earlyExchange) parse(received []byte) *http.Request {
+	clear(e.header)
+	e.received.Reset(received)
+	e.buffered.Reset(&e.received)
+
+	r, err := http.ReadRequest(&e.buffered)
+	if err != nil || r.Proto != "HTTP/1.1" || r.Close {
+		return nil
+	}
+	if _, err := io.Copy(io.Discard, r.Body); err != nil || e.buffered.Buffered()+e.received.Len() > 0 {
+		return nil
+	}
+
+	r.ContentLength = 0 // nothing is left to linger for
+	return r
+}
+
+func (e *earlyExchange) Header() http.Header { return e.header }
+
+// WriteHeader needs no escaping, since no header has a client's text but the request's id, which has been checked.
+func (e *earlyExchange) WriteHeader(int) {
+	e.response = append(e.response[:0], "HTTP/1.1 503 Service Unavailable\r\n"...)
+	for name, values := range e.header {
+		e.response = append(append(append(append(e.response, name...), ": "...), values[0]...), "\r\n"...)
+	}
+	e.response = append(e.response, "\r\n"...)
+}
+
+func (e *earlyExchange) Write(body []byte) (int, error) {
+	e.response = append(e.response, body...)
+	return len(body), nil
+}
