@@ -141,19 +141,27 @@ func importAll(t testing.TB, fail rapid.TB, from, to *fixture, selection string,
 
 func importInto(t testing.TB, fail rapid.TB, from, to *fixture, selection string, batch int) (refusals []string) {
 	t.Helper()
-	db, err := client.New([]string{"http://localhost"}, client.WithHTTPClient(inprocess.Client(to.server, nil)), client.WithAPIKey(rootSecret), client.WithAttempts(1))
-	if err != nil {
-		fail.Fatal(err)
-	}
-	defer db.Close()
-	file := from.do(http.MethodGet, "/v1/export"+selection, "", asRoot).Body.Bytes()
-	_, err = exports.Signed(t.Context(), bytes.NewReader(file), db, exports.SignedOptions{BatchSize: batch, Workers: 2,
-		Confirm: func(exports.Removals) error { return nil },
+	err := importWith(t, from, to, selection, exports.SignedOptions{BatchSize: batch,
 		Refused: func(line int, err error) { refusals = append(refusals, fmt.Sprintf("line %d: %v", line, err)) }})
 	if err != nil {
 		fail.Fatal(err)
 	}
 	return refusals
+}
+
+// importWith confirms all removals.
+func importWith(t testing.TB, from, to *fixture, selection string, o exports.SignedOptions) error {
+	t.Helper()
+	db, err := client.New([]string{"http://localhost"}, client.WithHTTPClient(inprocess.Client(to.server, nil)), client.WithAPIKey(rootSecret), client.WithAttempts(1))
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+
+	file := from.do(http.MethodGet, "/v1/export"+selection, "", asRoot).Body.Bytes()
+	o.Workers, o.Confirm = 2, func(exports.Removals) error { return nil }
+	_, err = exports.Signed(t.Context(), bytes.NewReader(file), db, o)
+	return err
 }
 
 var logIndex = regexp.MustCompile(`log index \d+`)

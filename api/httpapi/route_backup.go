@@ -225,6 +225,9 @@ func (s *Server) restoreJSON(c *call) (*v1.RestoreResponse, error) {
 	if err := liftWriteDeadline(c); err != nil {
 		return nil, err
 	}
+	if body.DryRun {
+		return s.writer.Held(c.Request().Context(), body.Records)
+	}
 	return s.writer.RestoreInOrder(c.Request().Context(), c.writeRequest(), body.Records)
 }
 

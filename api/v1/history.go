@@ -314,8 +314,8 @@ type DiffResponse struct {
 	// Expired says that the history of some questions at the earlier time has expired, so the diff is truncated. A diff
 	// of many subjects lists such a question only if a record that is left touches it.
 	Expired bool `json:"expired,omitempty"`
-	// Incomplete says that applying the changes may not give the later table: some are left out at a limit, or an answer
-	// at the later time is expired or truncated.
+	// Incomplete says that applying the changes may not give the later table: some are left out at a limit, an answer
+	// at the later time is expired or truncated, or an erasure has since taken a claim that was known at the earlier time.
 	Incomplete bool `json:"incomplete,omitempty"`
 	// Steps are a page of the answers that one question has had, newest first. With steps=true they take the place of
 	// Questions. A page that has a NextCursor may be short or empty.

@@ -103,6 +103,8 @@ type BatchResponse struct {
 type RestoreRequest struct {
 	// Records are in the order of the log that they come from.
 	Records []RestoreRecord `json:"records" constraint:"minItems=1,maxItems=MaxBatchClaims"`
+	// DryRun stores nothing, and answers only with `held`.
+	DryRun bool `json:"dry_run,omitempty"`
 }
 
 // RestoreRecord is a record of another log.
@@ -120,6 +122,9 @@ type RestoreRecord struct {
 	// Overrule says that a decision replaces the cluster's own, even if it does not continue the cluster's history.
 	// With an erasure, it says that the cluster also looks for its own copies of what that has erased.
 	Overrule bool `json:"overrule,omitempty"`
+	// ByName says that an erasure which overrules does not list the decisions, aliases and other records that it took.
+	// The cluster then erases all of its own that have one of the names, except claims.
+	ByName bool `json:"by_name,omitempty"`
 }
 
 // RestoreResponse answers POST /v1/cluster/restore.
@@ -136,6 +141,9 @@ type RestoreResponse struct {
 	Skipped []int `json:"skipped,omitempty"`
 	// Overruled counts those of Added that have replaced a decision or reopening of the cluster's own.
 	Overruled int `json:"overruled,omitempty"`
+	// Held answers a dry run. It has the positions of the tombstones whose claims the cluster stores, and of the erasures
+	// that have a name on which it stores claims.
+	Held []int `json:"held,omitempty"`
 	// Refused are the other records.
 	Refused []RestoreRefusal `json:"refused"`
 	// Index is the highest log index at which a record was processed; 0 if none reached the log.

@@ -23,17 +23,21 @@ type contents struct {
 	editions     *editions
 	deferred     *deferredRecords
 	removals     removals
+	traces       erasureTraces
+	// mirror is SignedOptions.Mirror.
+	mirror bool
 	// quarantine has the findings of the claims that must wait for a review, by their lines.
 	quarantine map[int][]assertion.Finding
 }
 
 // readContents verifies an export, and copies its records to a spool.
-func readContents(in io.Reader, to *spool) (*contents, error) {
+func readContents(in io.Reader, to *spool, mirror bool) (*contents, error) {
 	c := &contents{
 		demand: delivery.NewDemand(), approvals: map[assertion.Hash]*assertion.QuarantineReview{}, replacements: map[assertion.Hash]bool{},
 		decisions: newDecisions(), editions: &editions{lastClaims: map[assertion.Hash]uint64{}},
 		deferred: &deferredRecords{void: map[assertion.Voided]bool{}, voidSigned: map[assertion.Hash]bool{}},
 		removals: removals{ids: map[string]bool{}}, quarantine: map[int][]assertion.Finding{},
+		traces: erasureTraces{namesInUse: map[assertion.NameHash]bool{}}, mirror: mirror,
 	}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
@@ -48,13 +52,14 @@ func readContents(in io.Reader, to *spool) (*contents, error) {
 		return nil, err
 	}
 	c.header, c.trailer = report.Header, report.Trailer
-	c.decisions.plan(c.since(), c.editions.end())
+	c.decisions.plan(c.since(), c.followsFile(), c.editions.end())
 	return c, nil
 }
 
 func (c *contents) note(r *export.Record) {
 	c.deferred.note(r)
 	c.removals.note(r)
+	c.traces.note(r)
 	if r.Quarantine != nil {
 		c.quarantine[r.Line] = r.Quarantine
 	}
@@ -86,3 +91,7 @@ func (c *contents) since() uint64 {
 	}
 	return c.header.Selection.Since
 }
+
+// followsFile reports whether the cluster is a copy of the file's database, and so takes its schemas and decisions
+// as they are. That holds for a file of changes, and with SignedOptions.Mirror.
+func (c *contents) followsFile() bool { return c.mirror || c.since() > 0 }

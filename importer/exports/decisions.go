@@ -78,8 +78,8 @@ func mayHide(r *export.Record) bool {
 }
 
 // plan is called once all records of a file that begins after a log index are noted. What may hide claims is sent
-// at its own position at least up to inOrderUntil.
-func (d *decisions) plan(since uint64, inOrderUntil assertion.Position) {
+// at its own position at least up to inOrderUntil. follows is contents.followsFile.
+func (d *decisions) plan(since uint64, follows bool, inOrderUntil assertion.Position) {
 	histories := map[assertion.Question][]*decision{}
 	for _, one := range d.waiting {
 		unlisted := one.Value != nil && (one.State() == nil || !one.State().Listed)
@@ -90,17 +90,17 @@ func (d *decisions) plan(since uint64, inOrderUntil assertion.Position) {
 		histories[question] = append(histories[question], one)
 	}
 	for _, history := range histories {
-		d.chooseOverruling(history, since)
+		d.chooseOverruling(history, since, follows)
 	}
 	d.hiding = slices.DeleteFunc(d.hiding, func(r export.Record) bool { return r.Commit.Compare(inOrderUntil) >= 0 })
 	slices.SortFunc(d.hiding, func(a, b export.Record) int { return a.Commit.Compare(b.Commit.Position) })
 }
 
 // chooseOverruling lets the last decision of a history replace the cluster's own. A reopening does
-// so only in an export of changes, where it is news to the cluster.
-func (d *decisions) chooseOverruling(history []*decision, since uint64) {
+// so only if the cluster follows the file.
+func (d *decisions) chooseOverruling(history []*decision, since uint64, follows bool) {
 	last := history[len(history)-1]
-	last.overrules = last.position.Index > since && (last.Value != nil || since > 0)
+	last.overrules = last.position.Index > since && (last.Value != nil || follows)
 	original := len(history) - 1
 	for original >= 2 && history[original].Restores(history[original-2].Settlement) { // the undone decision is between them
 		original -= 2

@@ -6,6 +6,8 @@
 //
 // Invariants
 //   - Nothing is sent before the whole file has been verified, and its erasures and removals are confirmed (removals.go).
+//   - The cluster learns of every erasure in the file's database, or the import fails (catch_up.go). For that it
+//     records the log index of each file (imported_index.go).
 //   - A claim that waits for a review is stored in quarantine, or not at all.
 //   - A cluster's own export replaces nothing that has changed since (newer.go).
 //   - Claims and decisions reach the cluster's log in the order of the original log. The node checks

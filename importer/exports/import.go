@@ -40,6 +40,7 @@ type Cluster interface {
 	RejectClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
 	NodeKeys(ctx context.Context, want client.Consistency) (*v1.NodeKeysResponse, error)
 	Feed(ctx context.Context, after string, limit int, want client.Consistency) (*v1.FeedResponse, error)
+	Acts(ctx context.Context, q client.ActsQuery) (*v1.ActsResponse, error)
 }
 
 // SignedOptions control the import of an export. They mean the same as in importer.Options, with lines for rows.
@@ -52,6 +53,10 @@ type SignedOptions struct {
 	Refused              func(line int, err error)
 	// Confirm is called before anything is sent, if the file erases or removes something. Its error ends the import.
 	Confirm func(Removals) error
+	// Mirror says that the cluster is a copy of the file's database. It erases what the file has tombstones of.
+	Mirror bool
+	// KeepErased says that it is none. Nothing is erased, and a file of changes need not continue the last one.
+	KeepErased bool
 }
 
 // SignedSummary counts what the import of an export did, in records.
@@ -88,7 +93,7 @@ func Signed(ctx context.Context, in io.Reader, to Cluster, o SignedOptions) (_ S
 		return SignedSummary{}, err
 	}
 	defer func() { err = errors.Join(err, verified.Close()) }()
-	file, err := readContents(in, verified)
+	file, err := readContents(in, verified, o.Mirror)
 	if err != nil {
 		return SignedSummary{}, err
 	}
@@ -116,6 +121,8 @@ type run struct {
 	expired map[assertion.Hash]bool
 	// changed has the topics on which the cluster has newer records than the file.
 	changed map[topic]bool
+	// catchUp is what the cluster needs in order to have the erasures of the file's database.
+	catchUp *catchUp
 
 	mu      sync.Mutex
 	summary SignedSummary
@@ -148,14 +155,18 @@ func prepare(ctx context.Context, file *contents, to Cluster, o SignedOptions) (
 	if err != nil {
 		return nil, err
 	}
-	if err := file.confirm(o.Confirm); err != nil {
+	missed, err := planCatchUp(ctx, file, to, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := file.confirm(o, missed); err != nil {
 		return nil, err
 	}
 	// Once a quota has refused a claim, its signer's later claims must not be sent. An early batch would be under way by then.
 	overlaps := o.Workers > 1 && !delivery.QuotasMayApply(ctx, to)
 	r := &run{
 		contents: file, options: o, to: to, state: state, claims: newClaimQueue(to, overlaps), sentEarly: map[int]bool{},
-		expired: map[assertion.Hash]bool{}, changed: changed,
+		expired: map[assertion.Hash]bool{}, changed: changed, catchUp: missed,
 		summary: SignedSummary{Records: file.trailer.Lines - 1, Digest: file.trailer.Digest},
 	}
 	r.restorer = restoring.NewSender(decisionSender{to}, r.countDecisions)
@@ -177,7 +188,10 @@ func (r *run) sendAll(ctx context.Context, verified *spool) error {
 	if err := r.flushClaims(ctx); err != nil {
 		return err
 	}
-	return r.sendDeferred(ctx)
+	if err := r.sendDeferred(ctx); err != nil {
+		return err
+	}
+	return r.recordIndex(ctx)
 }
 
 // sendPart sends consecutive records of the file, except those that an earlier run has sent.

@@ -55,19 +55,26 @@ func (m *removals) note(r *export.Record) {
 
 // confirm asks whether the removals may be applied. The rejections of a whole export are none, because they
 // concern only claims that the cluster has not reviewed.
-func (c *contents) confirm(ask func(Removals) error) error {
+func (c *contents) confirm(o SignedOptions, missed *catchUp) error {
 	all := c.removals.Removals
 	if c.since() > 0 {
 		all.Others += c.removals.reviews
+	}
+	if o.KeepErased {
+		all.Erasures, all.ErasedClaims = 0, 0
+	}
+	if len(missed.claims)+len(missed.names) > 0 {
+		all.Erasures++
+		all.ErasedClaims += len(missed.claims)
 	}
 
 	switch {
 	case all == Removals{}:
 		return nil
-	case ask == nil:
+	case o.Confirm == nil:
 		return ErrRemovals
 	}
-	return ask(all)
+	return o.Confirm(all)
 }
 
 // sendErasures fails unless the cluster applies them all. An import that went on would look like a success.
@@ -78,18 +85,39 @@ func (r *run) sendErasures(ctx context.Context) error {
 			continue
 		}
 
-		encoded, err := encodeForRestore(record.Entry, assertion.Admission{Authority: importing})
-		if err != nil {
-			return err
+		erasure := record.Entry.(*assertion.Erasure)
+		if r.options.KeepErased && erasure.Erases() {
+			r.count(func(sum *SignedSummary) { sum.Skipped++ })
+			continue
 		}
-		answer, err := r.to.RestoreInOrder(ctx, v1.RestoreRequest{Records: []v1.RestoreRecord{{Record: encoded, Overrule: true}}})
-		if err == nil && len(answer.Refused) > 0 {
-			err = errors.New(answer.Refused[0].Detail)
-		}
+
+		answer, err := applyErasure(ctx, r.to, erasure, false)
 		if err != nil {
-			return fmt.Errorf("line %d: apply an erasure: %w", record.Line, err)
+			return fmt.Errorf("line %d: %w", record.Line, err)
 		}
 		r.countRestored(answer, nil)
 	}
-	return nil
+	return r.catchUp.apply(ctx, r.to)
+}
+
+// applyErasure has the cluster erase its copies of what an erasure names. byName is as in v1.RestoreRecord.
+func applyErasure(ctx context.Context, to Cluster, e *assertion.Erasure, byName bool) (*v1.RestoreResponse, error) {
+	encoded, err := encodeForRestore(e, assertion.Admission{Authority: importing})
+	if err != nil {
+		return nil, err
+	}
+
+	answer, err := to.RestoreInOrder(ctx, v1.RestoreRequest{Records: []v1.RestoreRecord{{Record: encoded, Overrule: true, ByName: byName}}})
+	if err := refusalIn(answer, err); err != nil {
+		return nil, fmt.Errorf("apply an erasure: %w", err)
+	}
+	return answer, nil
+}
+
+// refusalIn returns the error of a request to restore, or else the refusal of one of its records.
+func refusalIn(answer *v1.RestoreResponse, err error) error {
+	if err == nil && len(answer.Refused) > 0 {
+		return errors.New(answer.Refused[0].Detail)
+	}
+	return err
 }

@@ -51,6 +51,11 @@ func logOf(entries ...assertion.Entry) (o original) {
 
 func (o original) export(t *testing.T, selection export.Selection) []byte {
 	t.Helper()
+	return o.exportWith(t, export.Header{ClusterID: "c", Selection: &selection})
+}
+
+func (o original) exportWith(t *testing.T, header export.Header) []byte {
+	t.Helper()
 	section := func(e assertion.Event) int {
 		if tombstone, ok := e.Entry.(*assertion.Tombstone); ok {
 			return export.Section(tombstone.ErasedKind())
@@ -58,7 +63,7 @@ func (o original) export(t *testing.T, selection export.Selection) []byte {
 		return export.Section(e.Kind)
 	}
 	var file bytes.Buffer
-	w, err := export.NewWriter(&file, export.Header{ClusterID: "c", Selection: &selection})
+	w, err := export.NewWriter(&file, header)
 	for _, e := range slices.SortedStableFunc(slices.Values(o), func(a, b assertion.Event) int { return cmp.Compare(section(a), section(b)) }) {
 		err = errors.Join(err, w.Add(&e))
 	}
@@ -186,6 +191,10 @@ type script struct {
 	// replies has the first answer to a request, or to a record of one, as in "claim a". An answer is a
 	// status, a review, "diverged", "expired", the code of a refusal, or "down" for an error that stops an import.
 	replies map[string]string
+	// held are the claims that it has from before.
+	held []assertion.Hash
+	// acts are the audit events that it was sent, which are not among the requests. Nor are dry runs.
+	acts []v1.Act
 
 	mu       sync.Mutex
 	requests []string
@@ -283,6 +292,10 @@ func (s *script) Restore(_ context.Context, records [][]byte) (*v1.RestoreRespon
 	var names []string
 	for _, record := range records {
 		e := decodeRestored(record)
+		if act, ok := e.Entry.(*assertion.AuditEvent); ok {
+			s.acts = append(s.acts, v1.Act{AuditEvent: *act})
+			return new(v1.RestoreResponse), nil
+		}
 		names = append(names, strings.TrimSuffix(e.Entry.Kind().String()+"/"+e.Admission.Authority, "/")+map[bool]string{true: "?"}[e.Admission.Quarantine])
 	}
 	return s.restore("restore", names)
@@ -290,12 +303,35 @@ func (s *script) Restore(_ context.Context, records [][]byte) (*v1.RestoreRespon
 
 // RestoreInOrder names a decision by its reason, with "@" and its log index, and "!" if it overrules.
 func (s *script) RestoreInOrder(_ context.Context, request v1.RestoreRequest) (*v1.RestoreResponse, error) {
+	if request.DryRun {
+		return s.dryRun(request), nil
+	}
+
 	var names []string
 	for _, record := range request.Records {
-		reason := decodeRestored(record.Record).Entry.(*assertion.Settlement).Reason
+		entry := decodeRestored(record.Record).Entry
+		if e, ok := entry.(*assertion.Erasure); ok {
+			return s.restore("erase", []string{fmt.Sprintf("%d claims and %d names", len(e.Claims), len(e.Names))})
+		}
+
+		reason := entry.(*assertion.Settlement).Reason
 		names = append(names, fmt.Sprint(reason, "@", record.LogIndex, map[bool]string{true: "!"}[record.Overrule]))
 	}
 	return s.restore("decisions", names)
+}
+
+func (s *script) dryRun(request v1.RestoreRequest) *v1.RestoreResponse {
+	answer := new(v1.RestoreResponse)
+	for i, record := range request.Records {
+		if t, ok := decodeRestored(record.Record).Entry.(*assertion.Tombstone); ok && slices.Contains(s.held, t.Hash) {
+			answer.Held = append(answer.Held, i)
+		}
+	}
+	return answer
+}
+
+func (s *script) Acts(_ context.Context, q client.ActsQuery) (*v1.ActsResponse, error) {
+	return &v1.ActsResponse{Acts: slices.DeleteFunc(slices.Clone(s.acts), func(act v1.Act) bool { return act.By.ID != q.By })}, nil
 }
 
 func (s *script) RecordImport(_ context.Context, steps []assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error) {

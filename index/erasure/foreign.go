@@ -15,8 +15,9 @@ import (
 // has recorded about the claims. earlier are the parts of that erasure which the cluster has already.
 //
 // A name may be somebody else's here. So it takes only claims that may have expired in the other cluster, and
-// otherwise just blanks audit events and the descriptions of sources.
-func OfForeign(ctx context.Context, view View, part *assertion.Erasure, earlier []*assertion.Erasure) (*Plan, error) {
+// otherwise just blanks audit events and the descriptions of sources. With byName, the part does not list the other
+// records that it took, such as decisions and aliases, so the name takes those too.
+func OfForeign(ctx context.Context, view View, part *assertion.Erasure, earlier []*assertion.Erasure, byName bool) (*Plan, error) {
 	plan, err := ofForeignClaims(ctx, view, part, earlier)
 	if err != nil {
 		return nil, err
@@ -34,6 +35,7 @@ func OfForeign(ctx context.Context, view View, part *assertion.Erasure, earlier 
 	}
 
 	f := newForeignRedactions(part.Redactions, slices.Concat(plan.First, plan.Redactions), named.Redactions)
+	f.byName = byName
 	plan.First = nil
 	plan.Redactions, err = f.findIn(ctx, view)
 	return plan, err
@@ -63,10 +65,12 @@ type foreignRedactions struct {
 	listed map[assertion.Hash][]uint64
 	// planned follow from the erased claims, and named from the erased names.
 	planned, named map[assertion.Position][]uint64
+	// byName is as in OfForeign.
+	byName bool
 }
 
 func newForeignRedactions(listed, planned, named []assertion.Redaction) *foreignRedactions {
-	f := &foreignRedactions{map[assertion.Hash][]uint64{}, map[assertion.Position][]uint64{}, map[assertion.Position][]uint64{}}
+	f := &foreignRedactions{listed: map[assertion.Hash][]uint64{}, planned: map[assertion.Position][]uint64{}, named: map[assertion.Position][]uint64{}}
 	for _, r := range listed {
 		f.listed[r.Hash] = append(f.listed[r.Hash], r.Fields)
 	}
@@ -115,7 +119,8 @@ func (f *foreignRedactions) of(e *assertion.Event) (r assertion.Redaction, appli
 	}
 
 	all := slices.Concat(f.listed[r.Hash], f.planned[r.Position])
-	if e.Kind == assertion.KindAct || e.Kind == assertion.KindSource {
+	mayBeCopied := e.Kind != assertion.KindAPIKey // an export has none
+	if e.Kind == assertion.KindAct || e.Kind == assertion.KindSource || f.byName && mayBeCopied {
 		all = append(all, f.named[r.Position]...)
 	}
 	if source, ok := e.Entry.(*assertion.Source); ok && source.Content != "" {

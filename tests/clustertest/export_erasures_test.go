@@ -133,6 +133,33 @@ func TestAMirrorFollowsErasuresAndRemovals(t *testing.T) {
 	}
 }
 
+func TestACopyLearnsOfAnErasureOrItsUpdateFails(t *testing.T) {
+	t.Parallel()
+	source, copied := Start(t, Options{Nodes: 1}), Start(t, Options{Nodes: 1, Name: "copy"})
+	at := copied.Nodes[0]
+	source.states("Mara Quist", "diagnosis", "gout")
+	first, _ := source.exportOverHTTP("")
+	copied.expect(at, 0, "", "import", first)
+
+	source.stored(source.Client().Erase(t.Context(), v1.EraseRequest{Subjects: []string{"Mara Quist"}, Reason: "ticket 9"}))
+	whole, _ := source.exportOverHTTP("")
+	since := source.MustStatus(source.Nodes[0]).AppliedIndex
+	source.states("ward 8", "bed", "free")
+	changes, _ := source.exportOverHTTP(fmt.Sprint("?since=", since))
+
+	copied.expect(at, 1, "export again with --since", "import", changes, "--yes")
+	copied.expect(at, 1, "--mirror", "import", whole, "--yes")
+	copied.expect(at, 0, "", "import", whole, "--keep-erased", "--yes")
+	if _, text := copied.exportOverHTTP(""); !strings.Contains(text, "Quist") || strings.Contains(text, "ward 8") {
+		t.Errorf("without --mirror:\n%s", text)
+	}
+
+	copied.expect(at, 0, "1 erasure of 1 claim", "import", whole, "--mirror")
+	if _, text := copied.exportOverHTTP(""); strings.Contains(text, "Quist") {
+		t.Errorf("with --mirror:\n%s", text)
+	}
+}
+
 func TestAClustersOwnExportUndoesNothing(t *testing.T) {
 	suite.System(t, suite.Slow)
 	t.Parallel()

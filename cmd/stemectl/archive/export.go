@@ -147,7 +147,7 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 	q.Signed = signatureFile != ""
 	body, err := c.Export(cmd.Context(), q)
 	if q.Since > 0 && errors.Is(err, client.Code(v1.CodeHistoryMismatch)) {
-		return fmt.Errorf("%w\nstart a mirror anew on an empty database, because a whole export erases nothing that the mirror has", err)
+		return fmt.Errorf("%w\nstart a mirror anew on an empty database, because it may have records that this one has lost", err)
 	}
 	if err != nil {
 		return err

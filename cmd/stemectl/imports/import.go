@@ -45,7 +45,8 @@ With --edition the file is a new edition: all that its sources now state. Only w
 and what is gone is retracted. "stemectl source imports" lists imports, and undoes one.
 
 A file written by "stemectl backup export" needs no mapping. It is verified completely, and then its
-records are stored with their signatures.`,
+records are stored with their signatures. If it has tombstones of claims that are stored here, the
+import stops first, even with --yes, and needs --mirror or --keep-erased.`,
 		Example: `  stemectl import trials.xlsx
   stemectl import trials.xlsx --subject-column drug --source-column study --value-columns rate,lot \
     --object-type auto --object-type lot=text --timestamp-column published
@@ -92,6 +93,9 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 			return shell.Usage(errors.New("--edition takes a table, but this file is an export"))
 		}
 		return f.signed(a, cmd, file)
+	}
+	if f.mirror || f.keepErased {
+		return shell.Usage(errors.New("--mirror and --keep-erased take an export, but this file is a table"))
 	}
 	f.cluster = &basis.ClusterLookup{Adopt: f.adopt}
 	if f.dryRun && chosen.SubjectColumn == "" {

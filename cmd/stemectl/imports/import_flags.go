@@ -43,6 +43,7 @@ type importFlags struct {
 	subjectPart          string
 	adopt                bool
 	noVouch, ignoreQuota bool
+	mirror, keepErased   bool
 	isEdition            bool
 	editionOptions       compare.Options
 	consents             map[compare.Consent]*bool
@@ -65,7 +66,9 @@ type importFlags struct {
 func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.SortFlags = false
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
-	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping, and the erasures and removals of an export, without asking")
+	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping, and the erasures and removals of an export made with --since, without asking")
+	flags.BoolVar(&f.mirror, "mirror", false, "this cluster is a copy of the export's database: erase what that has erased, and follow its schemas and decisions")
+	flags.BoolVar(&f.keepErased, "keep-erased", false, "import an export and erase nothing, even if its database has erased claims that are stored here")
 	flags.BoolVar(&f.isEdition, "edition", false, "the file is all that its sources now state: store what differs, and retract what is gone")
 	f.declareEdition(flags)
 	f.consents[compare.Prune] = flags.Bool(string(compare.Prune), false, "retract the sources that the last edition had in its source column, and this one lacks")

@@ -21,12 +21,15 @@ import (
 func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) error {
 	var alien []string
 	cmd.Flags().Visit(func(given *pflag.Flag) {
-		if !slices.Contains([]string{"batch", "workers", "resume", "member", "dry-run", "no-vouch", "ignore-quota", "yes"}, given.Name) && cmd.Root().PersistentFlags().Lookup(given.Name) == nil {
+		if !slices.Contains([]string{"batch", "workers", "resume", "member", "dry-run", "no-vouch", "ignore-quota", "yes", "mirror", "keep-erased"}, given.Name) && cmd.Root().PersistentFlags().Lookup(given.Name) == nil {
 			alien = append(alien, "--"+given.Name)
 		}
 	})
 	if len(alien) > 0 {
 		return shell.Usage(fmt.Errorf("the file is an export, whose claims are signed already: leave out %s", strings.Join(alien, ", ")))
+	}
+	if f.mirror && f.keepErased {
+		return shell.Usage(errors.New("--mirror erases, and --keep-erased does not: give one of them"))
 	}
 	file, err := in.PlainText(cmd.Context())
 	if err != nil {
@@ -43,6 +46,7 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 	summary, err := exports.Signed(cmd.Context(), file, c, exports.SignedOptions{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Refused: showRefusals(meter),
 		NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota, Warned: func(note string) { fmt.Fprintln(meter, "note:", note) },
+		Mirror: f.mirror, KeepErased: f.keepErased,
 		Confirm: func(r exports.Removals) error { return f.confirmRemovals(cmd, r) },
 		Progress: func(s exports.SignedSummary) {
 			meter.Share(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Outdated+s.Refused, s.Skipped, s.Records, "records")
@@ -55,7 +59,7 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 	if errors.Is(err, export.ErrInvalid) {
 		return fmt.Errorf("nothing was sent: %w", err)
 	}
-	if errors.Is(err, errRemovalsNotConfirmed) {
+	if errors.Is(err, errRemovalsNotConfirmed) || errors.Is(err, exports.ErrMissesErasures) {
 		return err
 	}
 	if err != nil {
@@ -94,7 +98,7 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 
 var errRemovalsNotConfirmed = errors.New("nothing was changed, because the export erases or removes data: answer yes, or give --yes, to go ahead")
 
-// confirmRemovals says what an export takes out of the cluster, and asks for a confirmation unless --yes was given.
+// confirmRemovals says what an export takes out of the cluster, and asks for a confirmation unless --yes or --mirror was given.
 func (f *importFlags) confirmRemovals(cmd *cobra.Command, r exports.Removals) error {
 	var has counts
 	if r.Erasures > 0 {
@@ -102,7 +106,7 @@ func (f *importFlags) confirmRemovals(cmd *cobra.Command, r exports.Removals) er
 	}
 	has.add("%s of aliases, schemas, gold labels, claims in review or blocks", r.Others, "removal")
 	shell.Say(cmd.ErrOrStderr(), "The export has %s, which apply here too. An erasure cannot be undone.", has.String())
-	if f.yes {
+	if f.yes || f.mirror {
 		return nil
 	}
 

@@ -1,0 +1,79 @@
+package httpapi_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/importer/exports"
+	"github.com/stemedb/stemedb/tests/testkit/expirytest"
+)
+
+func (f *fixture) eraseSubject(name string) {
+	f.t.Helper()
+	read[v1.EraseResponse](f.t, f.do(http.MethodPost, "/v1/erasures", fmt.Sprintf(`{"subjects":[%q],"reason":"ticket 8"}`, name), jsonType, asRoot), http.StatusOK)
+}
+
+func (f *fixture) wholeExport() string {
+	return f.do(http.MethodGet, "/v1/export", "", asRoot).Body.String()
+}
+
+func TestAWholeExportErasesAPersonOnlyInAMirror(t *testing.T) {
+	origin, mirror := waryNode(t, true), waryNode(t, true)
+	date := origin.store.Clock
+	origin.record(expirytest.Update("Mara Quist", 1, date), expirytest.Update("Nils Aho", 1, date), expirytest.Update("tank", 1, date))
+	origin.record(&assertion.Alias{Name: "Quist M", Canonical: "Mara Quist"}, new(settlingOn("Mara Quist", 3, "examined")))
+	importAll(t, t, origin, mirror, "", 500)
+	mirror.record(expirytest.Update("Nils Aho", 77, date))
+
+	origin.eraseSubject("Mara Quist")
+	origin.eraseSubject("Nils Aho")
+	origin.record(expirytest.Update("pump", 1, date))
+	before := mirror.wholeExport()
+	if err := importWith(t, origin, mirror, "", exports.SignedOptions{}); !errors.Is(err, exports.ErrMissesErasures) || mirror.wholeExport() != before {
+		t.Errorf("a plain import: %v", err)
+	}
+
+	for range 2 {
+		if err := importWith(t, origin, mirror, "", exports.SignedOptions{Mirror: true}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	file := mirror.wholeExport()
+	for word, want := range map[string]int{"Quist": 0, `"subject":"Nils Aho"`: 1, `"subject":"tank"`: 1, `"subject":"pump"`: 1} {
+		if strings.Count(file, word) != want {
+			t.Errorf("the mirror should have %s %d times:\n%s", word, want, file)
+		}
+	}
+}
+
+func TestAWholeExportFailsWhereItCannotEraseExpiredClaims(t *testing.T) {
+	origin, mirror := waryNode(t, true), waryNode(t, true)
+	for i := range 40 {
+		origin.store.Clock += 10
+		origin.record(expirytest.Update("Mara Quist", float64(i), origin.store.Clock), expirytest.Update("tank", float64(i), origin.store.Clock))
+	}
+	origin.store.Clock += 100
+	origin.now, mirror.now, mirror.store.Clock = origin.store.Clock, origin.store.Clock, origin.store.Clock
+	since := fmt.Sprint(origin.store.Entries)
+	importAll(t, t, origin, mirror, "", 500)
+
+	expirytest.Set(t, origin.store.Log, 10)
+	expirytest.Sweep(t, origin.store.Log)
+	origin.eraseSubject("Mara Quist")
+	for _, asMirror := range []bool{true, false} {
+		err := importWith(t, origin, mirror, "", exports.SignedOptions{Mirror: asMirror})
+		if !errors.Is(err, exports.ErrMissesErasures) || !strings.Contains(err.Error(), "--since "+since) {
+			t.Errorf("as a mirror: %t: %v", asMirror, err)
+		}
+	}
+
+	importAll(t, t, origin, mirror, "?since="+since, 500)
+	if file := mirror.wholeExport(); strings.Contains(file, "Quist") {
+		t.Errorf("the mirror has:\n%s", file)
+	}
+}
