@@ -129,6 +129,13 @@ func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, err
 	if err != nil {
 		return nil, err
 	}
+
+	erased, err := d.missesErasure(before, after)
+	if err != nil {
+		return nil, err
+	}
+	out.Incomplete = out.Incomplete || erased
+
 	if len(out.Questions) == 0 && out.NextCursor != "" && hurried.Ctx.Err() != nil {
 		err = after.Throttle.OutOfTime()
 	}

@@ -269,18 +269,9 @@ func (t *chunk) datedClaims(cursor string) (string, error) {
 
 // seek lets the feed begin behind the position start or, without one, with what was committed at the time since.
 func (t *chunk) seek(start string, since uint64) (err error) {
-	if t.at, err = t.View.PositionBefore(since); err != nil {
+	t.at, err = t.diff.startIn(t.View, since)
+	if err != nil {
 		return err
-	}
-	if span := t.diff.span; span != nil {
-		t.at = assertion.EndOf(span.First.Index - 1)
-	}
-	if t.diff.FromIndex != 0 {
-		published, err := t.View.PublishedThroughAt(t.diff.FromIndex)
-		if err != nil {
-			return err
-		}
-		t.at = assertion.EndOf(published)
 	}
 	if t.diff.Axis == AxisKnown { // along as_of, editions follow each other by date and not in the order of the log
 		t.Renews, t.Since, t.ChunkSize = Renewing(t.Engine, t.diff.Decay), t.at.Index, t.Engine.Limits.ChunkSize
@@ -292,6 +283,19 @@ func (t *chunk) seek(start string, since uint64) (err error) {
 		}
 	}
 	return nil
+}
+
+// startIn returns the position after which the log has the changes of a diff. Unless the request chooses its earlier
+// state in another way, those are the commits from a time on.
+func (d *DiffRequest) startIn(view query.View, since uint64) (assertion.Position, error) {
+	switch {
+	case d.FromIndex != 0:
+		published, err := view.PublishedThroughAt(d.FromIndex)
+		return assertion.EndOf(published), err
+	case d.span != nil:
+		return assertion.EndOf(d.span.First.Index - 1), nil
+	}
+	return view.PositionBefore(since)
 }
 
 // feed adds the questions of the events that change some aspects, until it has to pause or the chunk ends. In that case it

@@ -44,8 +44,9 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 
 		switch {
 		case got.Incomplete && !shell.AcceptsLoss(cmd):
-			return &gaps.Loss{Detail: "the file would lack changes, because more has changed than a diff can compare, or the history at its end has expired",
-				Instead: "narrow it with --subject and --predicate, give a later --to, read the whole table again"}
+			return &gaps.Loss{Detail: "the file would lack changes, because claims from before its start were erased, more has changed than a diff can compare, " +
+				"or the history at its end has expired",
+				Instead: "read the whole table again, narrow it with --subject and --predicate, give a later --to"}
 		case got.Expired:
 			cmd.PrintErrln("note: " + expiredDiffNote)
 		case got.Truncated:
