@@ -193,6 +193,9 @@ func TestAWebhookPostsTheAnswerThatAnErasureLeaves(t *testing.T) {
 		w.do(err)
 		w.relay(fmt.Sprint(erased.Index), asCopy) // the saved progress is earlier, and so it counts
 		w.await(map[string]string{"shop/pan": "30"})
+
+		w.stored(w.db.Erase(t.Context(), v1.EraseRequest{Subjects: []string{"shop/pan"}, Reason: "a test"}))
+		w.await(map[string]string{})
 	}
 }
 

@@ -107,7 +107,7 @@ the answers.`,
 	flags.StringVar(&since, "since", "", "time to start at: "+shell.TimeForms)
 	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens; \"default\" follows the standing rules, as --webhook does without a lens")
 	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
-	flags.BoolVar(&relay.Copy, "copy", false, "also post changes within a tolerance, and erasures, so that the webhook can keep a copy")
+	flags.BoolVar(&relay.Copy, "copy", false, "also post changes within a tolerance or of the quoted claims, so that the webhook can keep a copy")
 	flags.StringVar(&secretFile, "webhook-secret-file", "", "file with the whsec_ secrets that sign the posts (default: those in "+webhookSecretVariable+")")
 	flags.StringVar(&relay.StateFile, "state", "", "file that keeps the webhook's progress (default: one in the user's configuration folder)")
 	return cmd

@@ -11,9 +11,9 @@
 //
 // While the log's time is ahead of the clock, it goes by log indexes instead of seconds (by_index.go).
 //
-// An erasure changes the past too, so the relay posts the answers beside which its event lists a claim (erasure.go).
+// An erasure changes the past too, so the relay posts its hashes, and the answers beside which it lists a claim (erasure.go).
 //
-// For a copy, it also posts changes within a tolerance, the hashes of the claims that each answer quotes, and erasures.
+// For a copy, it also posts changes within a tolerance, and those of the claims that an answer quotes.
 //
 // Given secrets, it signs each post as Standard Webhooks specifies (sign.go). It never prints a
 // secret or the URL.

@@ -8,9 +8,10 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// postErasure tells a copy what to delete, posts the answers that are left, and moves past the event.
+// postErasure tells the receiver what to delete, posts the answers that are left, and moves past the event. A question
+// that has lost all its claims has lost its names too, so any erasure may have changed a selected answer.
 func (r *Relay) postErasure(ctx context.Context, e *v1.Event) error {
-	if r.Copy && (len(e.Erasure.Claims)+len(e.Erasure.Positions) > 0 || e.Erasure.ExpiredUntil > 0) {
+	if len(e.Erasure.Claims)+len(e.Erasure.Positions) > 0 || e.Erasure.ExpiredUntil > 0 {
 		post := &Erasure{Erasure: e.Erasure, Position: e.Position, At: e.CommittedAt, Text: "erasure " + e.Erasure.ID}
 		if err := r.deliver(ctx, post); err != nil {
 			return err

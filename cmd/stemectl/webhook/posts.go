@@ -21,7 +21,7 @@ type Change struct {
 	At uint64 `json:"at"`
 	// Text says it in a line, which is what chat services show.
 	Text string `json:"text"`
-	// Claims are those that After quotes. Only a copy gets them, so that it can follow an Erasure.
+	// Claims are those that After quotes, so that a receiver can follow an Erasure.
 	Claims []assertion.Hash `json:"claims,omitempty"`
 	// AfterErasure is the id of the erasure that has left this answer, which may be the same as before.
 	AfterErasure string `json:"after_erasure,omitempty"`
@@ -40,7 +40,7 @@ func (c *Change) key() string {
 	return keyOf(fmt.Sprintf("%d %q %q %q", c.At, c.Subject, c.Predicate, c.Lens))
 }
 
-// Erasure tells a copy what to delete. It has neither names nor values.
+// Erasure tells a receiver what to delete. It has neither names nor values.
 type Erasure struct {
 	Erasure  *v1.ErasureEvent `json:"erasure"`
 	Position string           `json:"position"`

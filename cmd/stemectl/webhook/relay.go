@@ -24,7 +24,7 @@ type Relay struct {
 	// Query selects the questions, and names the lens.
 	Query client.Query
 	URL   string
-	// Copy also posts what a receiver needs if it stores the answers: changes within a tolerance, and erasures.
+	// Copy also posts what a receiver needs if it stores the answers: changes within a tolerance, or of the quoted claims.
 	Copy bool
 	// Since, unless it is 0, is the time for which the position given to Run stands, in unix seconds.
 	Since uint64

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -94,5 +95,24 @@ func TestAStepGoesOnWhereTheLastDiffHasEnded(t *testing.T) {
 	}
 	if want := []string{"4-5", "9-12", "12-13"}; !slices.Equal(asked, want) {
 		t.Errorf("it asked for %v, want %v", asked, want)
+	}
+}
+
+func TestEveryErasureThatTakesSomethingIsPosted(t *testing.T) {
+	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer receiver.Close()
+
+	var posted []string
+	relay := Relay{URL: receiver.URL, StateFile: filepath.Join(t.TempDir(), "state"), Log: io.Discard,
+		Delivered: func(p Post) { posted = append(posted, p.(*Erasure).Erasure.ID) }}
+	for _, e := range []v1.ErasureEvent{
+		{ID: "claim", Claims: []assertion.Hash{{1}}}, {ID: "blocks"}, {ID: "decision", Positions: []string{"4.0"}}, {ID: "expired", ExpiredUntil: 9},
+	} {
+		if err := relay.postErasure(t.Context(), &v1.Event{Erasure: &e}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want := []string{"claim", "decision", "expired"}; !slices.Equal(posted, want) {
+		t.Errorf("it posted %v, want %v", posted, want)
 	}
 }

@@ -148,13 +148,9 @@ func (r *Relay) diff(ctx context.Context, q client.Query, at uint64, visit func(
 }
 
 func (r *Relay) changeOf(diff *v1.DiffResponse, d *v1.QuestionDiff, at uint64) *Change {
-	change := &Change{At: at, stepIndex: r.state.stepIndex(), Text: summary(d), ResolutionChange: v1.ResolutionChange{
+	return &Change{At: at, stepIndex: r.state.stepIndex(), Text: summary(d), Claims: citedClaims(&d.After), ResolutionChange: v1.ResolutionChange{
 		Subject: d.Subject, Predicate: d.Predicate, Lens: lensOf(diff, &d.After), Before: &d.Before, After: d.After,
 	}}
-	if r.Copy {
-		change.Claims = citedClaims(&d.After)
-	}
-	return change
 }
 
 // posts reports whether a difference is posted. A copy also has to know when the same value comes to rest on
