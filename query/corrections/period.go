@@ -50,7 +50,20 @@ func boundOr(bound any, open int64) int64 {
 	return *cmp.Or(assertion.ValidityBound(bound), &open)
 }
 
-func (p period) equal(other period) bool { return p.start() == other.start() && p.end() == other.end() }
+func (p period) bounds() [2]int64 { return [2]int64{p.start(), p.end()} }
+
+func (p period) equal(other period) bool { return p.bounds() == other.bounds() }
+
+// shared returns the time in which two periods both hold, and whether there is any.
+func (p period) shared(other period) (period, bool) {
+	if other.start() > p.start() {
+		p.from = other.from
+	}
+	if other.end() < p.end() {
+		p.until = other.until
+	}
+	return p, p.start() < p.end()
+}
 
 func (p period) overlaps(other period) bool {
 	return p.start() < other.end() && other.start() < p.end()
@@ -88,7 +101,7 @@ func (p period) marks() map[string]any {
 // periodOfNamed returns the period that a claim passes on if it is singled out. staying are the signer's claims on the question
 // that the correction leaves. After "A from 2021" and "B from 2022", the period of A is from 2021 until 2022.
 // A fact that was ended passes that end on.
-func periodOfNamed(old *assertion.Claim, staying []*assertion.Claim, many bool) period {
+func (j *judge) periodOfNamed(old *assertion.Claim, staying []*assertion.Claim) period {
 	p := periodOf(&old.Assertion)
 	for _, c := range staying {
 		sameFact := c.SourceHash == old.SourceHash && c.Object == old.Object
@@ -103,7 +116,7 @@ func periodOfNamed(old *assertion.Claim, staying []*assertion.Claim, many bool) 
 
 	var later []period
 	for _, c := range staying {
-		if !assertion.NewerClaim(c, old) || !outranks(c, old, many) {
+		if !j.outranks(c, old) {
 			continue
 		}
 

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // history draws claims of one signer and source, newest first, with any bounds between 2020 and 2026.
@@ -24,7 +25,7 @@ func history(t *rapid.T) []*assertion.Claim {
 			fields[assertion.MetaValidUntil] = strconv.Itoa(rapid.IntRange(from+1, 2026).Draw(t, "until"))
 		}
 
-		claims[i] = new(assertion.Claim)
+		claims[i] = &assertion.Claim{Hash: assertion.Hash{byte(i)}}
 		claims[i].Object, claims[i].Timestamp = assertion.Number(float64(i)), uint64(100-i)
 		claims[i].SourceMetadata, _ = json.Marshal(fields)
 	}
@@ -37,7 +38,7 @@ func TestANamedClaimPassesOnEveryYearInWhichItWasTheAnswerAndNoneOutsideItsPerio
 	rapid.Check(t, func(t *rapid.T) {
 		claims := history(t)
 		named := rapid.IntRange(0, len(claims)-1).Draw(t, "named")
-		passed := periodOfNamed(claims[named], claims, false)
+		passed := (&judge{predicate: "p", agent: claimtest.Agent("ann")}).periodOfNamed(claims[named], claims)
 
 		for year := 2019; year <= 2027; year++ {
 			holds := func(c *assertion.Claim) bool { return c.Qualifiers().HoldsAt(startOf(year)) }

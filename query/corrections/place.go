@@ -35,7 +35,11 @@ func (p *planner) place() (planned []v1.PlannedClaim, _ error) {
 			if err := p.Step(); err != nil {
 				return nil, err
 			}
-			planned = append(planned, p.inPlaceOf(i, old))
+			one, err := p.inPlaceOf(i, old)
+			if err != nil {
+				return nil, err
+			}
+			planned = append(planned, one)
 		}
 		slices.Reverse(planned[first:]) // as they were stored, since an end must follow its fact
 	}
@@ -46,8 +50,7 @@ func (p *planner) place() (planned []v1.PlannedClaim, _ error) {
 func newestOfEachPeriod(claims []*assertion.Claim) (newest []*assertion.Claim) {
 	seen := map[[2]int64]bool{}
 	for _, c := range claims {
-		when := periodOf(&c.Assertion)
-		if bounds := [2]int64{when.start(), when.end()}; !seen[bounds] {
+		if bounds := periodOf(&c.Assertion).bounds(); !seen[bounds] {
 			seen[bounds] = true
 			newest = append(newest, c)
 		}
@@ -98,7 +101,7 @@ func (p *planner) inPlaceOfAll(i int) v1.PlannedClaim {
 }
 
 // inPlaceOf plans a claim in the place of a named one.
-func (p *planner) inPlaceOf(i int, old *assertion.Claim) v1.PlannedClaim {
+func (p *planner) inPlaceOf(i int, old *assertion.Claim) (v1.PlannedClaim, error) {
 	planned, given := p.begin(i), &p.Claims[i]
 	staysDenied := slices.Contains(p.Inherit, v1.InheritDenial) && old.Qualifiers().Denies && given.Object != old.Object
 	if staysDenied {
@@ -113,19 +116,20 @@ func (p *planner) inPlaceOf(i int, old *assertion.Claim) v1.PlannedClaim {
 		p.joinList(&planned, old)
 	}
 	if p.Update {
-		return planned
+		return planned, nil
 	}
 
 	when := periodOf(given)
 	if !given.Qualifiers().Timed() && !p.onlyDropsPeriod(given, old) {
-		when = periodOfNamed(old, p.staying, p.out.Many)
+		when = p.periodOfNamed(old, p.staying)
 		p.give(&planned, when)
 	}
 	if !p.isDated() {
 		planned.Timestamp = p.dateOf(old, when, planned.SourceHash)
 	}
 	p.out.Past = p.out.Past || p.isPast(old)
-	return planned
+	err := p.keepOrder(&planned, old)
+	return planned, err
 }
 
 // onlyDropsPeriod reports whether a claim says what it corrects by hash, so that only the period can have been wrong.
@@ -147,21 +151,15 @@ func (p *planner) give(planned *v1.PlannedClaim, when period) {
 
 // dateOf returns the timestamp with which a claim from a source stands where an old one stood among the agent's others.
 func (p *planner) dateOf(old *assertion.Claim, when period, source assertion.Hash) uint64 {
-	date, replaced := old.Timestamp, false
-	rivals := keep(p.staying, func(c *assertion.Claim) bool { return periodOf(&c.Assertion).overlaps(when) })
-	for _, c := range rivals {
-		if !assertion.NewerClaim(c, old) || !outranks(c, old, p.out.Many) {
-			continue
-		}
-		replaced = true
-		if c.Timestamp == old.Timestamp { // in the same second, the correction would be the newer one
-			date = max(old.Timestamp, 1) - 1
-		}
-	}
-	if replaced || source == old.SourceHash {
+	date := old.Timestamp
+	if source == old.SourceHash {
 		return date
 	}
 
+	rivals := keep(p.staying, func(c *assertion.Claim) bool { return periodOf(&c.Assertion).overlaps(when) })
+	if slices.ContainsFunc(rivals, func(c *assertion.Claim) bool { return p.outranks(c, old) }) {
+		return date
+	}
 	for _, c := range rivals { // a current value must be current on its new source too
 		if c.SourceHash == source {
 			date = max(date, c.Timestamp)
@@ -176,11 +174,17 @@ func (p *planner) joinList(planned *v1.PlannedClaim, old *assertion.Claim) {
 		return
 	}
 
-	hasRest := slices.ContainsFunc(p.staying, func(c *assertion.Claim) bool { return inOneList(c, old) })
-	joins := hasRest || !p.Update && assertion.StandsApart(old.List())
+	rest := keep(p.staying, func(c *assertion.Claim) bool { return p.inOneList(c, old) })
+	joins := len(rest) > 0 || !p.Update && assertion.StandsApart(old.List())
 	switch {
 	case joins && old.SourceHash == planned.SourceHash:
 		planned.Marks[assertion.MetaList] = old.List()
+
+		// A list whose values are corrected one by one stays complete. At another date, the mark would replace its rest.
+		wasLastComplete := old.Complete() && !slices.ContainsFunc(rest, func(c *assertion.Claim) bool { return c.Complete() })
+		if wasLastComplete && !p.Update && !p.isDated() {
+			planned.Marks[assertion.MetaComplete] = true
+		}
 	case joins:
 		planned.Marks[assertion.MetaList] = assertion.AlsoList + old.Hash.Short()
 	case old.Complete() && old.SourceHash == planned.SourceHash && p.mustBeComplete(old):
@@ -212,7 +216,7 @@ func (p *planner) amend(planned *v1.PlannedClaim, old *assertion.Claim) {
 	if !amends {
 		agent = old.Signatures[0].AgentID
 	}
-	together := func(c *assertion.Claim) bool { return !c.Qualifiers().Denies && holdTogether(c, old) }
+	together := func(c *assertion.Claim) bool { return !c.Qualifiers().Denies && p.holdTogether(c, old) }
 	isPart := old.Complete() && p.out.Many || !p.out.Many && slices.ContainsFunc(p.staying, together)
 	if old.Qualifiers().Denies || !amends && !isPart && !p.isPast(old) {
 		return

@@ -21,6 +21,7 @@ const (
 type planner struct {
 	query.Reader
 	v1.CorrectRequest
+	judge
 	out *v1.CorrectResponse
 
 	// own are the agent's claims on the question that are not withdrawn, newest first.
@@ -46,10 +47,7 @@ func Prepare(r query.Reader, req v1.CorrectRequest) (*v1.CorrectResponse, error)
 		return nil, err
 	}
 
-	current, err := p.chooseTargets()
-	if err != nil {
-		return nil, err
-	}
+	current := p.chooseTargets()
 	if len(req.Replaces) > 0 && len(p.named) == 0 {
 		out.Current = describe(current)
 		return out, nil
@@ -80,6 +78,12 @@ func (p *planner) planClaims() error {
 	if err != nil {
 		return err
 	}
+	if len(p.Replaces) > 0 {
+		if err := p.withdrawReturning(); err != nil {
+			return err
+		}
+	}
+
 	for i := range p.out.Claims {
 		if err := p.makeItCount(&p.out.Claims[i]); err != nil {
 			return err
@@ -90,6 +94,15 @@ func (p *planner) planClaims() error {
 
 // given is the first of the new claims. The others have its subject, predicate and source.
 func (p *planner) given() *assertion.Assertion { return &p.Claims[0] }
+
+// asStored returns a planned claim as it will be stored, after all others.
+func (p *planner) asStored(planned *v1.PlannedClaim) (*assertion.Claim, error) {
+	claim, err := planned.Apply(&p.Claims[planned.Of])
+	if err != nil {
+		return nil, err
+	}
+	return &assertion.Claim{Assertion: *claim, Hash: claim.ContentHash(), Commit: assertion.Commit{Position: assertion.EndOfLog()}}, nil
+}
 
 // isDated reports whether the author has chosen the timestamp.
 func (p *planner) isDated() bool {
@@ -138,6 +151,7 @@ func (p *planner) readOwn() error {
 		return err
 	}
 	p.out.Many = assertion.ManyValued(p.given().Predicate, rules.Description)
+	p.judge = judge{predicate: p.given().Predicate, rules: rules, agent: p.AgentID, now: p.At}
 
 	for _, f := range filters {
 		f.Agent, f.Superseded = &p.AgentID, true

@@ -7,11 +7,11 @@ import (
 )
 
 // chooseTargets finds the claims that go. If the request names a value, it returns the other current claims.
-func (p *planner) chooseTargets() (current []*assertion.Claim, err error) {
+func (p *planner) chooseTargets() (current []*assertion.Claim) {
 	p.staying = p.own
 	switch {
 	case len(p.Replaces) > 0:
-		current, err = p.chooseByValue()
+		current = p.chooseByValue()
 	case p.Overrule && len(p.named) > 0:
 		p.targets = append(slices.Clone(p.named), p.inTheWayOf(p.named[0])...)
 	case len(p.Corrects) > 0:
@@ -25,32 +25,48 @@ func (p *planner) chooseTargets() (current []*assertion.Claim, err error) {
 		goes[c.Hash] = true
 	}
 	p.staying = keep(p.own, func(c *assertion.Claim) bool { return !goes[c.Hash] })
-	return current, err
+	return current
 }
 
-// chooseByValue picks the current claims with a value of Replaces, and the outdated ones that would count again
-// without them. It returns the other current ones.
-func (p *planner) chooseByValue() (rest []*assertion.Claim, _ error) {
-	var outdated []*assertion.Claim
-	for _, old := range p.own {
-		if err := p.Step(); err != nil {
-			return nil, err
-		}
-
-		outdates := func(newer *assertion.Claim) bool { return takesPlaceOf(newer, old, p.out.Many) }
-		switch {
-		case slices.ContainsFunc(rest, outdates): // it stays in the history
-		case slices.ContainsFunc(p.named, outdates):
-			outdated = append(outdated, old)
-		case slices.Contains(p.Replaces, old.Object):
-			p.named = append(p.named, old)
-		default:
-			rest = append(rest, old)
+// chooseByValue picks the current claims with a value of Replaces, and returns the other current ones.
+func (p *planner) chooseByValue() (rest []*assertion.Claim) {
+	for _, c := range p.current(p.own) {
+		if slices.Contains(p.Replaces, c.Object) {
+			p.named = append(p.named, c)
+		} else {
+			rest = append(rest, c)
 		}
 	}
 
-	p.targets = slices.Concat(p.named, outdated)
-	return rest, nil
+	p.targets = slices.Clone(p.named)
+	return rest
+}
+
+// withdrawReturning adds to the targets the earlier claims that would count again once the planned ones have taken
+// the place of the named ones, as when those come from another source. The others stay in the history.
+func (p *planner) withdrawReturning() error {
+	var standing []*assertion.Claim
+	for i := range p.out.Claims {
+		c, err := p.asStored(&p.out.Claims[i])
+		if err != nil {
+			return err
+		}
+		standing = append(standing, c)
+	}
+
+	for _, old := range p.staying { // newest first, so whatever could silence one has been looked at
+		if err := p.Step(); err != nil {
+			return err
+		}
+
+		wasSilenced := slices.ContainsFunc(p.targets, func(c *assertion.Claim) bool { return p.silences(c, old) && samePeriod(c, old) })
+		if wasSilenced && !slices.ContainsFunc(standing, func(c *assertion.Claim) bool { return p.silences(c, old) }) {
+			p.targets = append(p.targets, old)
+		} else {
+			standing = append(standing, old)
+		}
+	}
+	return nil
 }
 
 // inTheWayOf returns the agent's other claims that would stand against an administrator's correction of one. The
@@ -61,16 +77,16 @@ func (p *planner) inTheWayOf(wrong *assertion.Claim) []*assertion.Claim {
 	}
 
 	otherValues := keep(p.own, func(c *assertion.Claim) bool { return c.Object != wrong.Object || c.Shortens(&wrong.Assertion) })
-	holdsNow := periodOfNamed(wrong, otherValues, p.out.Many).holdsAt(p.At)
+	holdsNow := p.periodOfNamed(wrong, otherValues).holdsAt(p.At)
 	denies := wrong.Qualifiers().Denies
 	return keep(p.own, func(c *assertion.Claim) bool {
 		switch {
 		case c.Hash == wrong.Hash, c.Qualifiers().Denies != denies:
 			return false
 		case c.Object == wrong.Object:
-			return periodOf(&c.Assertion).equal(periodOf(&wrong.Assertion)) || holdsNow && c.Qualifiers().HoldsAt(p.At)
-		case p.out.Many, c.Qualified(), denies, holdTogether(c, wrong):
-			return assertion.NewerClaim(wrong, c) && takesPlaceOf(wrong, c, p.out.Many)
+			return samePeriod(c, wrong) || holdsNow && c.Qualifiers().HoldsAt(p.At)
+		case p.out.Many, c.Qualified(), denies, p.holdTogether(c, wrong):
+			return p.takesPlaceOf(wrong, c)
 		}
 		return holdsNow
 	})
@@ -78,35 +94,5 @@ func (p *planner) inTheWayOf(wrong *assertion.Claim) []*assertion.Claim {
 
 // isPast reports whether the agent has replaced a claim by one that stays.
 func (p *planner) isPast(old *assertion.Claim) bool {
-	return slices.ContainsFunc(p.staying, func(c *assertion.Claim) bool {
-		return assertion.NewerClaim(c, old) && takesPlaceOf(c, old, p.out.Many)
-	})
-}
-
-// takesPlaceOf reports whether a signer's newer claim has made an older one a previous value.
-func takesPlaceOf(newer, older *assertion.Claim, many bool) bool {
-	return outranks(newer, older, many) && periodOf(&newer.Assertion).equal(periodOf(&older.Assertion))
-}
-
-// outranks reports whether a signer's newer claim replaces an older one while both hold.
-func outranks(newer, older *assertion.Claim, many bool) bool {
-	if newer.SourceHash != older.SourceHash || many && !newer.Complete() {
-		return false
-	}
-	if newer.Qualifiers().Denies || older.Qualifiers().Denies {
-		return false
-	}
-
-	list, olderList := newer.List(), older.List()
-	return !assertion.StandsApart(list) && !assertion.StandsApart(olderList) && (list == "" || list != olderList)
-}
-
-// inOneList reports whether a signer has given two values together.
-func inOneList(a, b *assertion.Claim) bool {
-	return a.List() != "" && a.List() == b.List() && a.SourceHash == b.SourceHash && (!a.Complete() || !b.Complete() || a.Timestamp == b.Timestamp)
-}
-
-// holdTogether reports whether two values of a signer are in one list, or one was added to the other.
-func holdTogether(a, b *assertion.Claim) bool {
-	return inOneList(a, b) || assertion.IsAlso(a.List()) || assertion.IsAlso(b.List())
+	return slices.ContainsFunc(p.staying, func(c *assertion.Claim) bool { return p.takesPlaceOf(c, old) })
 }
