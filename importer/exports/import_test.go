@@ -39,6 +39,10 @@ func (c *cluster) NodeKeys(context.Context, client.Consistency) (*v1.NodeKeysRes
 	return &v1.NodeKeysResponse{ClusterID: "other"}, nil
 }
 
+func (c *cluster) Acts(context.Context, client.ActsQuery) (*v1.ActsResponse, error) {
+	return new(v1.ActsResponse), nil
+}
+
 func (c *cluster) request() error {
 	c.requests++
 	if c.requests == c.failAt {

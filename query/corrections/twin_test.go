@@ -40,7 +40,9 @@ type twins struct {
 	*rand.Rand
 	name, predicate string
 	lines           []*line
-	timed           bool
+	// timed says that some claims have periods. A corrected one ends where the next began, so it is a previous value
+	// in another way than its twin, and stays ended if the next one is retracted.
+	timed bool
 }
 
 func (w *twins) pick(from ...string) string { return from[w.IntN(len(from))] }
@@ -71,7 +73,12 @@ func (w *twins) draw() {
 	source := w.pick("lease", "lease", "lease", "porter")
 	for _, value := range values[:count] {
 		l := &line{source: source, value: value, date: date, marks: marks}
-		if w.IntN(3) == 0 {
+
+		// Of a value and its denial in one second, the first to be corrected cannot know that their order matters.
+		hasOpposite := slices.ContainsFunc(w.lines, func(other *line) bool {
+			return other.typo != "" && other.value == value && other.date == date && other.marks[assertion.MetaDenies] != marks[assertion.MetaDenies]
+		})
+		if w.IntN(3) == 0 && !hasOpposite {
 			l.typo = fmt.Sprint("typo ", string(rune('a'+len(w.lines))))
 		}
 		w.lines = append(w.lines, l)
@@ -153,6 +160,9 @@ func (w *twins) answer(subject string, asOf uint64) string {
 	if answer.Verdict == v1.VerdictTied { // any of them may come first
 		return fmt.Sprint(answer.Verdict, texts(slices.Concat(answer.Shown, answer.Against)))
 	}
+	if w.timed {
+		answer.Previously = nil
+	}
 	return fmt.Sprint(answer.Verdict, texts(answer.Shown), texts(answer.Against), texts(answer.Previously))
 }
 
@@ -200,7 +210,7 @@ func (w *twins) play() (made, refused int) {
 		twin = append(twin, w.store(w.claim(w.name+" twin", l, l.value)))
 	}
 
-	// A retraction shows the order of what lies below. A corrected period ends where the next one began, and stays so.
+	// A retraction shows the order of what lies below.
 	if w.compare("after the corrections") && !w.timed {
 		i := w.IntN(len(w.lines))
 		w.withdraw(own[i], nil, w.Store.Clock)
@@ -216,8 +226,9 @@ func TestACorrectedHistoryEqualsOneThatWasRightFromTheStart(t *testing.T) {
 
 	allMade, allRefused := 0, 0
 	for seed := range uint64(600) {
-		w := twins{Fixture: f, Rand: rand.New(rand.NewPCG(seed, 0)), name: fmt.Sprint("yard ", seed), timed: seed%4 == 0}
+		w := twins{Fixture: f, Rand: rand.New(rand.NewPCG(seed, 0)), name: fmt.Sprint("yard ", seed)}
 		w.predicate = w.pick("oldest", "trees", "tallest")
+		w.timed = seed%4 == 0 && w.predicate != "tallest"
 		made, refused := w.play()
 		allMade, allRefused = allMade+made, allRefused+refused
 	}

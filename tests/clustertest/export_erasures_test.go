@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -157,6 +158,38 @@ func TestACopyLearnsOfAnErasureOrItsUpdateFails(t *testing.T) {
 	copied.expect(at, 0, "1 erasure of 1 claim", "import", whole, "--mirror")
 	if _, text := copied.exportOverHTTP(""); strings.Contains(text, "Quist") {
 		t.Errorf("with --mirror:\n%s", text)
+	}
+}
+
+func TestTheScriptThatFollowsChangesReloadsAfterAnErasure(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("sqlite3"); err != nil {
+		suite.Missing(t, err)
+	}
+	c, dir := Start(t, Options{Nodes: 1}), t.TempDir()
+	script, err := filepath.Abs("../../docs/examples/follow-changes.sh")
+	c.do(err)
+	c.do(os.Symlink(Binary(t, "stemectl"), filepath.Join(dir, "stemectl")))
+	follow := func() string {
+		cmd := exec.CommandContext(t.Context(), "sh", script, "copy.db")
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "STEMEDB_URL="+c.Nodes[0].URL, "STEMEDB_API_KEY=", "PATH="+dir+":"+os.Getenv("PATH"))
+		if output, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, output)
+		}
+
+		copied, err := os.ReadFile(filepath.Join(dir, "copy.db"))
+		c.do(err)
+		return string(copied)
+	}
+
+	c.states("Mara Quist", "diagnosis", "gout")
+	c.states("Nils Aho", "diagnosis", "none")
+	if !strings.Contains(follow(), "Quist") {
+		t.Fatal("the first run has copied nothing")
+	}
+	c.stored(c.Client().Erase(t.Context(), v1.EraseRequest{Subjects: []string{"Mara Quist"}, Reason: "ticket 9"}))
+	if copied := follow(); strings.Contains(copied, "Quist") || !strings.Contains(copied, "Nils Aho") {
+		t.Error("the copy's file has the erased person, or lacks the other")
 	}
 }
 
