@@ -53,6 +53,14 @@ func TestAWholeExportErasesAPersonOnlyInAMirror(t *testing.T) {
 
 func TestAWholeExportFailsWhereItCannotEraseExpiredClaims(t *testing.T) {
 	origin, mirror := waryNode(t, true), waryNode(t, true)
+	batch, err := origin.store.DB.NewBatch()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(batch.SetClusterID("origin"), batch.Commit(), batch.Close()); err != nil {
+		t.Fatal(err)
+	}
+
 	for i := range 40 {
 		origin.store.Clock += 10
 		origin.record(expirytest.Update("Mara Quist", float64(i), origin.store.Clock), expirytest.Update("tank", float64(i), origin.store.Clock))

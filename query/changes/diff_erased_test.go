@@ -39,7 +39,7 @@ func TestADiffIsIncompleteIfAnErasureHasTakenWhatItsStartHad(t *testing.T) {
 			incomplete bool
 		}{
 			"from the beginning":       {changes.DiffRequest{To: times[3]}, false},
-			"from before the record":   {changes.DiffRequest{From: times[0], To: times[3]}, false},
+			"from before the record":   {changes.DiffRequest{From: times[0], To: times[3]}, taken == decision}, // which leaves no time behind
 			"from a state with it":     {changes.DiffRequest{From: times[1], To: times[3]}, true},
 			"up to before the erasure": {changes.DiffRequest{From: times[1], To: times[1] + 1}, true},
 			"from the erasure on":      {changes.DiffRequest{From: times[2], To: times[3]}, false},

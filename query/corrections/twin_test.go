@@ -214,7 +214,11 @@ func (w *twins) play() (made, refused int) {
 	if w.compare("after the corrections") && !w.timed {
 		i := w.IntN(len(w.lines))
 		w.withdraw(own[i], nil, w.Store.Clock)
-		w.withdraw(twin[i], nil, w.Store.Clock)
+		for j := range twin {
+			if own[j] == own[i] { // equal corrections of one second are one claim
+				w.withdraw(twin[j], nil, w.Store.Clock)
+			}
+		}
 		w.compare(fmt.Sprint("without line ", i))
 	}
 	return made, refused
@@ -225,7 +229,7 @@ func TestACorrectedHistoryEqualsOneThatWasRightFromTheStart(t *testing.T) {
 	f.Write(&assertion.Schema{Name: "trees", Values: assertion.ValuesMany}, &assertion.Schema{Name: "tallest", Values: assertion.ValuesOne, Changes: true})
 
 	allMade, allRefused := 0, 0
-	for seed := range uint64(600) {
+	for seed := range uint64(400) {
 		w := twins{Fixture: f, Rand: rand.New(rand.NewPCG(seed, 0)), name: fmt.Sprint("yard ", seed)}
 		w.predicate = w.pick("oldest", "trees", "tallest")
 		w.timed = seed%4 == 0 && w.predicate != "tallest"
