@@ -100,8 +100,8 @@ func TestAMirrorFollowsErasuresAndRemovals(t *testing.T) {
 		source.stored(db.DescribePredicate(ctx, &schema))
 		source.stored(db.SetGold(ctx, &label))
 
-		file, _ := source.exportOverHTTP("?" + selection)
 		since := source.MustStatus(source.Nodes[0]).AppliedIndex
+		file, _ := source.exportOverHTTP("?" + selection)
 		mirror.expect(at, 0, "", "import", file)
 
 		alias.Removed, label.Removed = true, true
