@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/importer/basis"
 	"github.com/stemedb/stemedb/importer/mapping"
@@ -42,6 +43,8 @@ type adopter struct {
 	kept     []string
 	// amounts are those that the sources have stated, for the columns in which some are respelled.
 	amounts map[sourceColumn]*statedAmounts
+	// incomplete has the results of incompleteClaims, for the columns with lists.
+	incomplete map[sourceColumn]map[assertion.Hash]bool
 }
 
 // adopt adapts the claims of some rows.
@@ -52,7 +55,10 @@ func (a *adopter) adopt(ctx context.Context, rows []mapping.MappedRow) error {
 	if err := a.keepAmounts(ctx, rows); err != nil {
 		return err
 	}
-	return a.adoptSettings(ctx, rows)
+	if err := a.adoptSettings(ctx, rows); err != nil {
+		return err
+	}
+	return a.completeLists(ctx, rows)
 }
 
 // each visits the rows of the plan with their adapted claims. keep is as in mapping.Plan.EachFiltered.

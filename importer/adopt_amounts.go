@@ -7,6 +7,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/importer/delivery"
 	"github.com/stemedb/stemedb/importer/mapping"
 	"github.com/stemedb/stemedb/importer/table"
 )
@@ -95,24 +96,11 @@ func (a *adopter) statedAmounts(ctx context.Context, column sourceColumn) (*stat
 	}
 
 	stated := &statedAmounts{claims: map[amountKey]statedAmount{}}
-	q := client.Query{Source: &column.source, Predicate: column.predicate, IncludeSuperseded: true, IncludeRetracted: true, Limit: v1.MaxLimit}
-	oldest := assertion.Assertion{Timestamp: a.plan.Earliest()}
-	for more := true; more; {
-		page, err := a.earlier.Query(ctx, q)
-		if err != nil {
-			return nil, err
-		}
-
-		q.Cursor, more = page.NextCursor, page.NextCursor != ""
-		for i := range page.Assertions {
-			claim := &page.Assertions[i]
-			if claim.Timestamp >= oldest.Timestamp && claim.Predicate == column.predicate {
-				stated.claims[amountKey{claim.Subject, claim.Timestamp, claim.Object}] = statedAmount{claim.Superseded, claim.Signed().List()}
-			}
-			if oldest.CheckTimestamp(claim.CommittedAt) != nil { // the rest was stored when the file's times were still in the future
-				more = false
-			}
-		}
+	err := a.eachStated(ctx, column, func(claim *v1.Assertion) {
+		stated.claims[amountKey{claim.Subject, claim.Timestamp, claim.Object}] = statedAmount{claim.Superseded, claim.Signed().List()}
+	})
+	if err != nil {
+		return nil, err
 	}
 
 	if a.amounts == nil {
@@ -120,4 +108,31 @@ func (a *adopter) statedAmounts(ctx context.Context, column sourceColumn) (*stat
 	}
 	a.amounts[column] = stated
 	return stated, nil
+}
+
+// eachStated visits the stored claims of a column that are no older than the oldest claim of the file.
+func (a *adopter) eachStated(ctx context.Context, column sourceColumn, visit func(*v1.Assertion)) error {
+	q := client.Query{Subject: a.options.Scope, Source: &column.source, Predicate: column.predicate, IncludeSuperseded: true, IncludeRetracted: true, Limit: v1.MaxLimit}
+	oldest := assertion.Assertion{Timestamp: a.plan.Earliest()}
+	for more := true; more; {
+		page, err := a.earlier.Query(ctx, q)
+		if _, refused := delivery.RefusalOf(err); refused { // such as a source that the API key may not cite, whose cells are refused too
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+
+		q.Cursor, more = page.NextCursor, page.NextCursor != ""
+		for i := range page.Assertions {
+			claim := &page.Assertions[i]
+			if claim.Timestamp >= oldest.Timestamp && claim.Predicate == column.predicate {
+				visit(claim)
+			}
+			if oldest.CheckTimestamp(claim.CommittedAt) != nil { // the rest was stored when the file's times were still in the future
+				more = false
+			}
+		}
+	}
+	return nil
 }

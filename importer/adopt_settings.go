@@ -93,7 +93,7 @@ func (a *adopter) noteKept(setting string, value any, source string) {
 // a file of many sources asks only about those that have a key in the keyring.
 func (a *adopter) importedClaims(ctx context.Context, source string) ([]v1.Assertion, error) {
 	const sample = 20
-	agent, err := a.keys.agentFor(source)
+	agent, err := a.keys.agentFor(ctx, source)
 	if err != nil {
 		return nil, err
 	}

@@ -153,7 +153,7 @@ func TestInAFileOfSeveralSourcesOnlyThoseWithAKeyAreLookedUp(t *testing.T) {
 	u.mapping.Confidence, u.mapping.DefaultConfidence = 1, true
 	u.run("a,2,x b,2,y c,2,z d,2,x")
 	u.expectWarnings("keeps its confidence")
-	if u.claims[0].Confidence != 0.5 || u.claims[1].Confidence != 1 || u.countReads("query") != 2 || u.countReads("imports") != 1+3 { // each source's signer is checked
+	if u.claims[0].Confidence != 0.5 || u.claims[1].Confidence != 1 || u.countReads("query") != 2 || u.countReads("imports") != 1 {
 		t.Errorf("the reads are %v, and the claims %+v", u.reads, u.claims[:2])
 	}
 	u.refuse = map[string]string{"read query": "broken"}

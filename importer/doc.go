@@ -11,7 +11,8 @@
 // that out (stage.go), and Publish makes all of it count at once. Run and Preview do this for a single file, and
 // package job for several. Both kinds send their claims in the same way (run.go).
 //
-// The signing keys are those of a keyring's folder, or of a Remote, which stands for a browser (signers.go).
+// The signing keys are those of a keyring's folder and the environment, or of a Remote, which stands for a browser
+// (signers.go). Of the keys at hand, the one that owns a source signs for it (signers_owner.go).
 // Every import is recorded in signed steps, which list the claims that it has added and withdrawn (record.go).
 // Further steps hold the settings with which each source was read (record_settings.go, package settings).
 // Undo reverses it by those steps. Package exports imports records that are signed already.
@@ -20,7 +21,8 @@
 //   - Nothing is sent before the whole input has been read without ambiguity.
 //   - Importing a file again adds nothing. For that, its claims get the spellings that are in use, and the class
 //     and confidence that their source had before (adopt.go). In a plain import, amounts keep their spelling too (adopt_amounts.go).
-//   - A plain import stops if another signing key has imported its source (other_signer.go).
+//   - The node refuses the cells that another signing key keeps, and the rest is stored (other_signer.go).
+//   - The lists of a plain import are complete, so a shorter one drops a value (adopt_lists.go).
 //   - An edition that lacks a source which its last file had retracts that source or keeps it, as it is told, or stops (absent_sources.go).
 //   - A transaction is published only if the editions that it was compared with are still the current ones.
 //   - An unchanged edition is neither read nor compared while its cached comparison (its memo) is valid.
@@ -31,8 +33,8 @@
 //   - Once a quota has refused a claim, its signer's later ones are refused too, so that importing
 //     again stores them in their order.
 //   - An import that a quota is sure to stop changes nothing (ErrQuota).
-//   - If the cluster refuses a cell, a plain import goes on, and an edition is not published. A fault of the
-//     file, the keyring or the cluster stops either.
+//   - If the cluster refuses a cell for another reason, a plain import goes on, and an edition is not published.
+//     A fault of the file, the keyring or the cluster stops either.
 //   - What a person has erased or rejected is left out and counted. That is no refusal.
 //   - An import vouches for its file unless told not to; the node decides whether it may.
 //   - With a state file, a plain import records how many rows were answered without a gap, with their hash.

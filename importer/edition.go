@@ -63,7 +63,7 @@ func (e *Edition) CheckQuota(ctx context.Context, o Options) error {
 // Preview is the dry run of a file that is an edition by itself. It reports what Run would change, and fails
 // where Run would not begin. If only a consent is missing, the summary has the report too. o.Edition must be set.
 func Preview(ctx context.Context, plan *mapping.Plan, keys *client.Keyring, o Options) (Summary, error) {
-	return preview(ctx, plan, newFolder(keys), o)
+	return preview(ctx, plan, folderFor(keys, o), o)
 }
 
 func preview(ctx context.Context, plan *mapping.Plan, keys signers, o Options) (Summary, error) {

@@ -7,6 +7,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/importer/basis"
 	"github.com/stemedb/stemedb/importer/compare"
 	"github.com/stemedb/stemedb/importer/delivery"
 	"github.com/stemedb/stemedb/importer/mapping"
@@ -106,7 +107,7 @@ type Summary struct {
 // Run signs and sends the claims of a plan. It returns when all are acknowledged, or with the first error of
 // the input, the keyring or the cluster. With Options.Edition, the file is a Transaction by itself.
 func Run(ctx context.Context, plan *mapping.Plan, keys *client.Keyring, to Sender, o Options) (Summary, error) {
-	return runWith(ctx, plan, newFolder(keys), to, o, plan.FileTime.Remembered)
+	return runWith(ctx, plan, folderFor(keys, o), to, o, plan.FileTime.Remembered)
 }
 
 // runWith is Run for any signers. importedBefore says that the claims have the time of an earlier import of the same content.
@@ -149,9 +150,6 @@ func openPlainImport(ctx context.Context, plan *mapping.Plan, keys signers, to S
 		}
 		p.team = teamOf(state)
 		if err := notePrefix(ctx, plan, p.team, o); err != nil {
-			return nil, err
-		}
-		if err := checkSigners(ctx, plan, keys, reader, p.team, o); err != nil {
 			return nil, err
 		}
 		if err := p.adopter.keepTexts(ctx); err != nil {
@@ -206,4 +204,18 @@ func (p *plainImport) store(ctx context.Context, to Sender) error {
 		p.keys.dropJournal(p.journalName)
 	}
 	return err
+}
+
+// plainReader reads for a plain import. It asks only once for the imports of a source, and caches no claims,
+// of which such an import needs only a few.
+type plainReader struct{ *basis.ClusterLookup }
+
+func newPlainReader(node *client.Client, plan *mapping.Plan) plainReader {
+	lookup := &basis.ClusterLookup{Node: node}
+	lookup.CacheReadsOf(plan.Mapping().FixedSource())
+	return plainReader{lookup}
+}
+
+func (r plainReader) Query(ctx context.Context, q client.Query) (*v1.QueryResponse, error) {
+	return r.Node.Query(ctx, q)
 }

@@ -1,70 +1,64 @@
 package importer
 
 import (
-	"context"
-	"errors"
 	"fmt"
+	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/importer/basis"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/importer/compare"
 	"github.com/stemedb/stemedb/importer/mapping"
 	"github.com/stemedb/stemedb/importer/table"
 )
 
-// A claim replaces an earlier one only if both have the same signer. A plain import with another signing key
-// therefore makes its source dispute itself on every value that has changed.
+// The node refuses a cell where another signing key keeps the values of its source, as it refuses a set. The rest
+// of the file is stored, also in an edition, since its key has nothing to withdraw in such a cell.
 
-// ErrOtherSigner means that a plain import was not begun, because a source belongs to another signing key.
-var ErrOtherSigner = errors.New("nothing was stored")
+// warnOfOtherSigner names the ways on, for the first claim that another signing key is in the way of.
+func (r *run) warnOfOtherSigner(source string, result *v1.BatchResult) {
+	storedBeside := result.WhyNot != nil && result.WhyNot.Reason == v1.ReasonOtherSigner
+	if r.warnedOfSigner || result.Code != v1.CodeOtherSigner && !storedBeside {
+		return
+	}
+	r.warnedOfSigner = true
 
-// checkedSources bounds the sources of a file whose signers are looked up. Each takes a request.
-const checkedSources = 20
+	if storedBeside {
+		r.options.warn(fmt.Sprintf("another signing key says something else for the source %s, which therefore disputes itself; if you have "+
+			"taken the source over from that key, import the file with --edition, and otherwise have that key's claims retracted", table.Quote(source)))
+		return
+	}
 
-// checkSigners fails if a source of the file belongs to another key. Otherwise it warns of the first source on which
-// the claims of another key would stay beside the file's.
-func checkSigners(ctx context.Context, plan *mapping.Plan, keys signers, reader plainReader, team string, o Options) error {
-	sources, err := plan.FirstSources(ctx, checkedSources)
-	if err != nil {
-		return err
+	flags := "--take-over"
+	if r.options.Edition == nil {
+		flags = "--edition and --take-over"
 	}
-	warning := ""
-	for _, name := range sources {
-		reader.CacheReadsOf(client.SourceHash(name))
-		other, err := compare.FindOtherSigner(ctx, compare.Request{AgentFor: keys.agentFor, Team: team}, reader, name)
-		switch {
-		case err != nil:
-			return err
-		case other == nil:
-		case other.Owns:
-			return fmt.Errorf("%w: %s", ErrOtherSigner, other.Refusal)
-		case warning == "":
-			warning = describeOtherSigner(name, other)
-		}
-	}
-	if warning != "" {
-		o.warn(warning)
-	}
-	return nil
+	r.options.warn(fmt.Sprintf("another signing key keeps values of the source %s, so those cells are refused; import the file as another source, "+
+		"or use the keyring of the earlier import, or put that key into STEMEDB_SIGNING_KEY; only if the key is lost, have an administrator "+
+		"add %s; the file then replaces that key's values", table.Quote(source), flags))
 }
 
-func describeOtherSigner(source string, other *compare.OtherSigner) string {
-	return fmt.Sprintf("the signing key %.12s has signed claims of the source %s too, and this import does not replace those, so the source "+
-		"disputes itself where they differ from the file; if you have taken the source over from that key, import the file with --edition, "+
-		"and otherwise have that key's import undone", other.Agent.String(), table.Quote(source))
+// noteKeptByOther notes a claim of an edition that was refused for its signer.
+func (s *staging) noteKeptByOther(u *mapping.Unsigned) {
+	if s.keptByOthers[u.Source] == nil {
+		s.keptByOthers[u.Source] = map[assertion.Question]bool{}
+	}
+	s.keptByOthers[u.Source][assertion.Question{Subject: u.Claim.Subject, Predicate: u.Claim.Predicate}] = true
 }
 
-// plainReader reads for a plain import. It asks only once for the imports of a source, and caches no claims,
-// of which such an import needs only a few.
-type plainReader struct{ storedReader }
-
-func newPlainReader(node *client.Client, plan *mapping.Plan) plainReader {
-	lookup := &basis.ClusterLookup{Node: node}
-	lookup.CacheReadsOf(plan.Mapping().FixedSource())
-	return plainReader{storedReader{lookup}}
+// added counts the cells that the edition has added to a source.
+func (s *staging) added(source *compare.Source) uint64 {
+	return source.Added - min(source.Added, uint64(len(s.keptByOthers[source.Name])))
 }
 
-func (r plainReader) Query(ctx context.Context, q client.Query) (*v1.QueryResponse, error) {
-	return r.Node.Query(ctx, q)
+// report is that of the comparison, without the cells that other signing keys keep.
+func (s *staging) report() compare.Report {
+	report := s.Report
+	for i := range s.Sources {
+		report.Added -= int(s.Sources[i].Added - s.added(&s.Sources[i]))
+	}
+
+	report.Changes = slices.DeleteFunc(slices.Clone(report.Changes), func(c compare.Change) bool {
+		return s.keptByOthers[c.Source][assertion.Question{Subject: c.Subject, Predicate: c.Predicate}]
+	})
+	return report
 }

@@ -16,7 +16,7 @@ func checkQuota(ctx context.Context, to any, o Options, keys signers, plan *mapp
 		if o.Budget != nil {
 			d = o.Budget.demand
 		}
-		agentOf, rows := existingAgents(keys), 0
+		agentOf, rows := existingAgents(ctx, keys), 0
 		return plan.EachFiltered(ctx, keep, func(row mapping.MappedRow) error {
 			rows++
 			if rows > skippedRows {

@@ -90,19 +90,6 @@ func (k *Remote) Preview(ctx context.Context, plan *mapping.Plan, o Options) (Su
 	return preview(ctx, plan, k, o)
 }
 
-// CheckSigners is the part of a plain import that looks for the claims of other signing keys on its sources.
-func (k *Remote) CheckSigners(ctx context.Context, plan *mapping.Plan, o Options) error {
-	if err := k.begin(ctx, &o); err != nil {
-		return err
-	}
-	reader := newPlainReader(o.Node, plan)
-	state, err := readState(ctx, reader, plan.Mapping().FixedSource())
-	if err != nil {
-		return err
-	}
-	return checkSigners(ctx, plan, k, reader, teamOf(state), o)
-}
-
 // Prepare lists the claims that Run would store, and fails where Run would not begin.
 func (k *Remote) Prepare(ctx context.Context, plan *mapping.Plan, o Options) (*ToSign, error) {
 	if err := k.begin(ctx, &o); err != nil {
@@ -115,7 +102,7 @@ func (k *Remote) Prepare(ctx context.Context, plan *mapping.Plan, o Options) (*T
 	}
 	err := prepare(ctx, plan, o, out)
 	for i := 0; i < len(out.Sources) && err == nil; i++ {
-		out.Sources[i].Agent, err = k.agentFor(out.Sources[i].Name)
+		out.Sources[i].Agent, err = k.agentFor(ctx, out.Sources[i].Name)
 	}
 	if err != nil {
 		return nil, err
@@ -185,7 +172,7 @@ func (k *Remote) Undo(ctx context.Context, node *client.Client, id assertion.Has
 	return undo(ctx, node, id, k, false)
 }
 
-func (k *Remote) agentFor(source string) (_ *assertion.AgentID, err error) {
+func (k *Remote) agentFor(_ context.Context, source string) (_ *assertion.AgentID, err error) {
 	if k.OnlyOwn {
 		return k.Own, nil
 	}
@@ -203,10 +190,10 @@ func (k *Remote) agentFor(source string) (_ *assertion.AgentID, err error) {
 	return k.Own, nil
 }
 
-func (k *Remote) signersFor(_ context.Context, sources []string) (map[string]signer, error) {
+func (k *Remote) signersFor(ctx context.Context, sources []string) (map[string]signer, error) {
 	found := map[string]signer{}
 	for _, source := range sources {
-		agent, err := k.agentFor(source)
+		agent, err := k.agentFor(ctx, source)
 		if err != nil {
 			return nil, err
 		}

@@ -33,6 +33,8 @@ type run struct {
 	countsLeftOut bool
 	// warnedOfExpiry says that the user knows why some claims are not stored.
 	warnedOfExpiry bool
+	// warnedOfSigner says that the user knows what to do about another signing key.
+	warnedOfSigner bool
 
 	paced    *delivery.Pacer
 	order    order
@@ -214,6 +216,7 @@ func (r *run) tally(row mapping.MappedRow, results []v1.BatchResult) error {
 				return err
 			}
 		}
+		r.warnOfOtherSigner(row.Claims[i].Source, &result)
 		switch result.Status {
 		case v1.StatusRefused:
 			row.RefuseClaim(&row.Claims[i], result.Code+": "+result.Detail)

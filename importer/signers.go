@@ -18,7 +18,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/importer/compare"
 	"github.com/stemedb/stemedb/importer/mapping"
-	"github.com/stemedb/stemedb/internal/claims/keyseed"
+	"github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/internal/files/atomicfile"
 )
 
@@ -49,7 +49,7 @@ func (s signer) step(step assertion.ImportStep) assertion.ImportStep {
 // folder, or a Remote. Only sign and store are safe for concurrent use.
 type signers interface {
 	// agentFor returns the agent that signs for a source, or nil if it has no key yet.
-	agentFor(source string) (*assertion.AgentID, error)
+	agentFor(ctx context.Context, source string) (*assertion.AgentID, error)
 	// signersFor returns the signers of some sources, with new keys where they are needed.
 	signersFor(ctx context.Context, sources []string) (map[string]signer, error)
 	// byAgent returns the signer that is an agent which has signed for a source, or nil if its key is not held.
@@ -71,35 +71,68 @@ type signers interface {
 	dropJournal(name string)
 }
 
-// folder has the signers of a keyring on this machine.
+// folder has the signers of a keyring on this machine, and those of the environment.
 type folder struct {
 	keyring *client.Keyring
-	cache   map[string]signer
+	// node says which key owns a source. Without it, none does.
+	node *client.Client
+	// plain says that the keys are for an import that is no edition.
+	plain bool
+	// cache has the results of signerAtHand.
+	cache map[string]signer
 	// files are those of the keyring's keys, once byAgent has needed them.
 	files map[assertion.AgentID]string
 }
 
-func newFolder(keyring *client.Keyring) *folder {
-	return &folder{keyring: keyring, cache: map[string]signer{}}
+func newFolder(keyring *client.Keyring, node *client.Client) *folder {
+	return &folder{keyring: keyring, node: node, cache: map[string]signer{}}
 }
 
-func (f *folder) agentFor(source string) (*assertion.AgentID, error) {
-	key, err := f.keyring.Find(source)
-	if key == nil {
+// folderFor is newFolder for the import of one file.
+func folderFor(keyring *client.Keyring, o Options) *folder {
+	f := newFolder(keyring, o.Node)
+	f.plain = o.Edition == nil
+	return f
+}
+
+func (f *folder) agentFor(ctx context.Context, source string) (*assertion.AgentID, error) {
+	by, err := f.signerAtHand(ctx, source)
+	if by.key == nil {
 		return nil, err
 	}
-	return new(assertion.AgentOf(key)), nil
+	return &by.agent, nil
+}
+
+// signerAtHand is chooseSigner, once for each source.
+func (f *folder) signerAtHand(ctx context.Context, source string) (signer, error) {
+	if by, known := f.cache[source]; known {
+		return by, nil
+	}
+
+	by, err := f.chooseSigner(ctx, source)
+	if err != nil {
+		return signer{}, fmt.Errorf("find the signing key of the source %s: %w", table.Quote(source), err)
+	}
+	f.keep(source, by)
+	return by, nil
+}
+
+func (f *folder) keep(source string, by signer) {
+	if len(f.cache) > maxCachedKeys {
+		clear(f.cache)
+	}
+	f.cache[strings.Clone(source)] = by // not to keep the whole line in memory
 }
 
 // existingAgents caches agentFor. It leaves it to signersFor to report a key that cannot be read.
-func existingAgents(keys signers) func(source string) *assertion.AgentID {
+func existingAgents(ctx context.Context, keys signers) func(source string) *assertion.AgentID {
 	agents := map[string]*assertion.AgentID{}
 	return func(source string) *assertion.AgentID {
 		agent, seen := agents[source]
 		if seen {
 			return agent
 		}
-		agent, _ = keys.agentFor(source)
+		agent, _ = keys.agentFor(ctx, source)
 		if len(agents) > maxCachedKeys {
 			clear(agents)
 		}
@@ -112,8 +145,13 @@ func (f *folder) signersFor(ctx context.Context, sources []string) (map[string]s
 	found := map[string]signer{}
 	var missing []string
 	for _, source := range sources {
-		found[source] = f.cache[source]
-		if found[source].key == nil {
+		by, err := f.signerAtHand(ctx, source)
+		if err != nil {
+			return nil, err
+		}
+
+		found[source] = by
+		if by.key == nil {
 			missing = append(missing, source)
 		}
 	}
@@ -131,23 +169,22 @@ func (f *folder) signersFor(ctx context.Context, sources []string) (map[string]s
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	if len(f.cache) > maxCachedKeys {
-		clear(f.cache)
-	}
 	for i, source := range missing {
 		found[source] = signerOf(loaded[i])
-		f.cache[strings.Clone(source)] = found[source] // not to keep the whole line in memory
+		f.keep(source, found[source])
 	}
 	return found, nil
 }
 
 func (f *folder) byAgent(agent assertion.AgentID, source assertion.Hash) (*signer, error) {
-	derived, err := keyseed.Key(source)
+	derived, service, err := keysInEnvironment(source)
 	if err != nil {
 		return nil, err
 	}
-	if derived != nil && assertion.AgentOf(derived) == agent {
-		return &signer{agent, derived}, nil
+	for _, key := range []ed25519.PrivateKey{derived, service} {
+		if key != nil && assertion.AgentOf(key) == agent {
+			return &signer{agent, key}, nil
+		}
 	}
 
 	if f.files == nil {

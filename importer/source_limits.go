@@ -28,7 +28,7 @@ func limitsOf(rights *v1.KeyRights) *auth.SourceLimits {
 // PreviewLimits is for the dry run of a plain import. It moves the claims that the limits of an API key forbid from the
 // plan's claims to its refusals. Like the import, it first gives them the spellings and the class that are in use.
 func PreviewLimits(ctx context.Context, plan *mapping.Plan, keys *client.Keyring, rights *v1.KeyRights, o Options) error {
-	forbidden, first, err := findForbidden(ctx, plan, newFolder(keys), rights, o)
+	forbidden, first, err := findForbidden(ctx, plan, folderFor(keys, o), rights, o)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/importer/compare"
 	"github.com/stemedb/stemedb/importer/delivery"
 	"github.com/stemedb/stemedb/importer/mapping"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // smallEdition is the largest number of new claims that is sent without checking the quotas first. The check would
@@ -38,6 +39,8 @@ type staging struct {
 	created map[assertion.Hash]bool
 	// withdraw has, by source, the claims to withdraw beside those of the comparison.
 	withdraw map[assertion.Hash][]assertion.Hash
+	// keptByOthers has, by the names of their sources, the cells that were refused because of another signing key.
+	keptByOthers map[string]map[assertion.Question]bool
 }
 
 func (t *Transaction) stage(ctx context.Context, e *Edition, to Sender, o Options) (Summary, error) {
@@ -51,7 +54,7 @@ func (t *Transaction) stage(ctx context.Context, e *Edition, to Sender, o Option
 	}
 	o.Budget = nil
 	defer t.readerFor(e.plan).Forget()
-	s := &staging{Edition: e, created: map[assertion.Hash]bool{}, withdraw: map[assertion.Hash][]assertion.Hash{}}
+	s := &staging{Edition: e, created: map[assertion.Hash]bool{}, withdraw: map[assertion.Hash][]assertion.Hash{}, keptByOthers: map[string]map[assertion.Question]bool{}}
 	r := &run{plan: e.plan, options: o, keys: t.keys, adopter: e.adopter, keep: e.Keep, state: new(delivery.State), summary: Summary{Staged: true}}
 	r.adopter.options = o
 	r.stepWriter = newStepWriter(t.node, t.keys, e.plan, Journal{ID: t.ID, Start: e.state.Index, Date: e.Date})
@@ -67,7 +70,7 @@ func (t *Transaction) stage(ctx context.Context, e *Edition, to Sender, o Option
 	if err != nil {
 		return r.summary, err
 	}
-	r.summary.Edition = &EditionReport{Report: e.Report}
+	r.summary.Edition = &EditionReport{Report: s.report()}
 	if len(edited) == 0 {
 		return r.summary, nil
 	}
@@ -93,7 +96,7 @@ func (t *Transaction) sendClaims(ctx context.Context, s *staging, r *run, to Sen
 		}
 	}
 	r.onResult = func(u *mapping.Unsigned, result *v1.BatchResult) error {
-		s.noteResult(u.Claim, result)
+		s.noteResult(u, result)
 		if !checkQuotaOnRefusal || result.Code != v1.CodeQuotaExceeded {
 			return nil
 		}
@@ -107,6 +110,9 @@ func (t *Transaction) sendClaims(ctx context.Context, s *staging, r *run, to Sen
 			return err
 		}
 	}
+	if r.options.Edition.TakeOver { // the comparison withdraws what other keys say in the file's cells
+		staged = client.Verbatim(staged)
+	}
 	err := r.sendAll(staged, to)
 	if checkQuotaOnRefusal && errors.Is(err, client.Code(v1.CodeQuotaExceeded)) {
 		if sure := forecast(); errors.Is(sure, ErrQuota) {
@@ -116,15 +122,20 @@ func (t *Transaction) sendClaims(ctx context.Context, s *staging, r *run, to Sen
 	return err
 }
 
-func (s *staging) noteResult(claim *assertion.Assertion, result *v1.BatchResult) {
-	source := claim.SourceHash
+func (s *staging) noteResult(u *mapping.Unsigned, result *v1.BatchResult) {
+	if result.Code == v1.CodeOtherSigner {
+		s.noteKeptByOther(u)
+		return
+	}
+
+	source := u.Claim.SourceHash
 	switch result.Status {
 	case v1.StatusRefused:
 		s.incomplete = s.incomplete || result.Code != v1.CodeErased
 	case v1.StatusCreated:
 		s.created[source] = true
 	case v1.StatusQuarantined:
-		s.withdraw[source] = append(s.withdraw[source], s.History(claim)...)
+		s.withdraw[source] = append(s.withdraw[source], s.History(u.Claim)...)
 	}
 }
 
@@ -152,7 +163,7 @@ func (t *Transaction) stageEditions(ctx context.Context, s *staging, writer *ste
 		}
 		gone, parts := writer.signWithdrawals(assertion.ImportStep{
 			Source: source.Hash, Team: source.TakenFrom, Timestamp: source.Date, KeepsDates: s.KeepsDates, Position: source.Position,
-			Added: source.Added, Changed: source.Changed, Removed: source.Removed,
+			Added: s.added(&source), Changed: source.Changed, Removed: source.Removed,
 		}, slices.Concat(source.Withdraw, s.withdraw[source.Hash]), by)
 		if len(edited) < sourcesWithSettings {
 			opens := !s.created[source.Hash] && len(gone) == 0
@@ -244,10 +255,18 @@ func (t *Transaction) Withdraw(ctx context.Context, source v1.ImportSource) erro
 	}
 	t.setBasis(source.SourceHash, source.Name, current)
 	var stored []assertion.Hash
+	seen := map[assertion.Question]bool{}
 	for a, err := range t.node.All(ctx, client.Query{Source: &source.SourceHash, Agent: &by.agent, IncludeRetracted: true, Limit: v1.MaxLimit}) {
 		if err != nil {
 			return fmt.Errorf("read its claims: %w", err)
 		}
+
+		q := assertion.Question{Subject: a.Subject, Predicate: a.Predicate}
+		if !seen[q] && mapping.WasSet(a.Signed()) {
+			return fmt.Errorf("that would retract the value that was set for %s of %s; unset it first, or keep the source, or run: stemectl source retract %s --reason TEXT",
+				table.Quote(a.Predicate), table.Quote(a.Subject), table.ShellWord(source.Name))
+		}
+		seen[q] = true
 		stored = append(stored, a.Hash)
 	}
 	edition.Removed = uint64(len(stored))

@@ -58,7 +58,7 @@ type sourceBasis struct {
 
 // Begin returns a Transaction whose editions are signed with the keys of a keyring. It sends nothing yet.
 func Begin(node *client.Client, keyring *client.Keyring) *Transaction {
-	return newTransaction(node, newFolder(keyring))
+	return newTransaction(node, newFolder(keyring, node))
 }
 
 func newTransaction(node *client.Client, keys signers) *Transaction {

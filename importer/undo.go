@@ -74,7 +74,7 @@ type Undone struct {
 // Undo removes what an import added, and restores what it withdrew or changed. It signs with the import's
 // own keys, or with a new key if asAdmin is set, which needs no keyring. All of it takes effect at once.
 func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *client.Keyring, asAdmin bool) (Undone, error) {
-	return undo(ctx, node, id, newFolder(keys), asAdmin)
+	return undo(ctx, node, id, newFolder(keys, node), asAdmin)
 }
 
 // undoing is one undo while it is planned.
@@ -263,7 +263,7 @@ func (u *undoing) signer(ctx context.Context, agent assertion.AgentID, source as
 
 	by, err = newestAtHand(u.keys, u.successors[agent], source)
 	if errors.Is(err, ErrKeyMissing) {
-		return nil, fmt.Errorf("%w: %w, which made the import; use the keyring of the import, or have an administrator add --as-admin", ErrNotUndone, err)
+		return nil, fmt.Errorf("%w: %w, which made the import; use the keyring of the import, or put that key into STEMEDB_SIGNING_KEY, or have an administrator add --as-admin", ErrNotUndone, err)
 	}
 	return by, err
 }

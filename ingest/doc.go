@@ -11,8 +11,8 @@
 //     A claim that would bring back a retracted value from an expired past is not proposed (expired.go),
 //     and neither is one that cannot replace another signer's value (signers.go).
 //
-// A schema is refused if it would change a stored amount (describe.go), and a writer's set if it does not fit its
-// schema (misfits.go).
+// A schema is refused if it would change a stored amount (describe.go), and a writer's set or an imported cell if it does not
+// fit its schema (misfits.go).
 //
 // While the node lacks processor time, single claims that arrive steadily wait for each other for up to 20 ms
 // before their signatures are checked, because the remaining steps are much cheaper for a group (gathering.go).

@@ -14,7 +14,8 @@ import (
 )
 
 // A writer's set, whose claims are marked as complete, is refused if its value does not fit the predicate's schema.
-// So is the correction of such a value. Plain claims are not, and neither are those of an imported export, which is sent without hints.
+// So are the correction of such a value, and a cell of a plain import. Plain claims are not, and neither are those of an imported
+// export, which is sent without hints. A stage may bring its own schemas, so only the importer checks the cells of an edition.
 
 // FixOfMisfit is the advice in such a refusal, whose claim is well formed.
 const FixOfMisfit = "set a value that fits, change the schema, or record it as a plain claim with assert"
@@ -22,7 +23,7 @@ const FixOfMisfit = "set a value that fits, change the schema, or record it as a
 // findMisfits returns the refusal of each claim of a set with a misfit. A list is refused as a whole, since a part
 // of it would replace the earlier list.
 func (w *write) findMisfits(claims ...*assertion.Assertion) (map[*assertion.Assertion]*fault.Error, error) {
-	if w.Verbatim || w.NoHints || w.Staged || w.corrected == nil && !slices.ContainsFunc(claims, setsValue) {
+	if w.Verbatim || w.NoHints || w.Staged || w.corrected == nil && !slices.ContainsFunc(claims, w.mustFit) {
 		return nil, nil
 	}
 
@@ -48,8 +49,9 @@ func (w *write) findMisfits(claims ...*assertion.Assertion) (map[*assertion.Asse
 	return misfits, nil
 }
 
-func setsValue(claim *assertion.Assertion) bool {
-	return claim.Complete() && claim.ParentHash == nil && !claim.Qualifiers().Denies
+// mustFit reports whether a claim of the request is held to its schema.
+func (w *write) mustFit(claim *assertion.Assertion) bool {
+	return w.isComplete(claim) && claim.ParentHash == nil && !claim.Qualifiers().Denies
 }
 
 // correctsSet reports whether the request is a correction that puts a value in the place of one that was set.
@@ -66,7 +68,7 @@ func (w *write) correctsSet(v View) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		if setsValue(&target.Assertion) {
+		if target.Complete() && w.mustFit(&target.Assertion) {
 			return true, nil
 		}
 	}
@@ -122,7 +124,7 @@ func (w *write) misfitsAt(level cluster.Level, claims []*assertion.Assertion) (m
 			if err != nil {
 				return err
 			}
-			if !setsValue(claim) && !correctsSet {
+			if !w.mustFit(claim) && !correctsSet {
 				continue
 			}
 

@@ -10,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-func TestOnlyASetIsRefusedForAMisfit(t *testing.T) {
+func TestOnlyASetOrACellIsRefusedForAMisfit(t *testing.T) {
 	schema := &assertion.Schema{Name: "hue", Aliases: []string{"colour"}, Values: assertion.ValuesMany, Allow: []string{"red", "green"}}
 	set := func(subject string, values ...string) (claims []*assertion.Assertion) {
 		for _, value := range values {
@@ -37,6 +37,7 @@ func TestOnlyASetIsRefusedForAMisfit(t *testing.T) {
 		"a misfit":          {claims: set("door", "blue"), refused: 1},
 		"a list":            {claims: append(set("door", "red", "blue"), set("gate", "red", "green")...), refused: 2},
 		"a plain claim":     {claims: []*assertion.Assertion{says("ann", "door", "blue")}},
+		"an imported cell":  {claims: []*assertion.Assertion{says("ann", "door", "blue"), says("ann", "gate", "red")}, request: ingest.Request{Import: assertion.NewStageID().String()}, refused: 1},
 		"a retry":           {claims: earlier},
 		"an export":         {claims: set("door", "blue"), request: ingest.Request{NoHints: true}},
 	} {
@@ -48,7 +49,7 @@ func TestOnlyASetIsRefusedForAMisfit(t *testing.T) {
 			lines = append(lines, ingest.Line{Number: i + 1, Text: text})
 		}
 
-		if c.refused > 0 {
+		if c.refused > 0 && c.request.Import == "" {
 			_, err := f.AssertBatch(t.Context(), ingest.Request{UnchangedSince: new(uint64(0))}, lines)
 			if refusal(err) != "object_invalid object" || len(f.sent) > 0 {
 				t.Errorf("%s, with a condition: got %v", name, err)

@@ -26,13 +26,24 @@ type signerFindings struct {
 	handedOver []assertion.Question
 }
 
-// replaces reports whether a claim is a set or an unset, or has a condition. An import of an export repeats what was
-// written elsewhere, and says so by asking for no hints.
+// replaces reports whether a claim is a set or an unset, is a cell of an imported table, or has a condition. An import
+// of an export repeats what was written elsewhere, and says so by asking for no hints. An edition that takes its source
+// over withdraws the values in its way, and says so by staging its claims verbatim.
 func (w *write) replaces(claim *assertion.Assertion) bool {
 	if w.UnchangedSince != nil {
 		return true
 	}
-	return !w.NoHints && !w.Staged && claim.Complete() && !claim.Qualifiers().Denies
+
+	takesOver := w.Staged && w.Verbatim
+	if w.NoHints || takesOver {
+		return false
+	}
+	return w.isComplete(claim) && !claim.Qualifiers().Denies
+}
+
+// isComplete reports whether a claim is checked as all that its signer says on the question. An imported cell is.
+func (w *write) isComplete(claim *assertion.Assertion) bool {
+	return w.Import != "" || claim.Complete()
 }
 
 // checkSigners fills in w.signers for a write without a condition. This node's own state suffices to let a claim
@@ -63,7 +74,7 @@ func (w *write) checkSigners(claims ...*assertion.Assertion) error {
 // findSigners fills in w.signers from one state.
 func (w *write) findSigners(r query.Reader, claims []*assertion.Assertion) (err error) {
 	w.signers = signerFindings{}
-	check := counts.SignerCheck{Reader: r}
+	check := counts.SignerCheck{Reader: r, Imported: w.Import != "", Staged: w.Staged}
 
 	var access counts.Access
 	var last *assertion.Assertion
@@ -101,6 +112,9 @@ func (w *write) noteFirst(r query.Reader, claim *assertion.Assertion, access cou
 	if access.Refusal != nil {
 		found.refusals[claim] = access.Refusal
 	}
+	if w.Import != "" && w.UnchangedSince == nil { // nearly every cell is a first value, and the log's check would slow every node down
+		return
+	}
 	found.firsts[claim] = &assertion.FirstValue{Checked: r.Index(), Scope: w.scope()}
 
 	q := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
@@ -127,6 +141,9 @@ func (w *write) refuseOtherSigners(claims []*assertion.Assertion, indexes []int,
 		result := &results[indexes[i]]
 		result.Hash = new(claim.ContentHash())
 		refuse(result, otherSigner(why))
+		if w.Import != "" { // whose other cells are stored
+			result.Detail = why.Detail
+		}
 	}
 	return kept, at, nil
 }

@@ -93,6 +93,32 @@ func TestTheClaimsOfAnExportAreNotRefusedForTheirSigner(t *testing.T) {
 	}
 }
 
+func TestAnImportedCellIsRefusedWhereASetIs(t *testing.T) {
+	id := assertion.NewStageID().String()
+	for name, c := range map[string]struct {
+		request ingest.Request
+		stored  *assertion.Assertion
+		want    string
+	}{
+		"a plain import":         {ingest.Request{Import: id}, sets("bob", "sky", "grey", forShop), v1.CodeOtherSigner},
+		"an edition":             {ingest.Request{Import: id, Staged: true}, sets("bob", "sky", "grey", forShop), v1.CodeOtherSigner},
+		"a take-over":            {ingest.Request{Import: id, Staged: true, Verbatim: true}, sets("bob", "sky", "grey", forShop), ""},
+		"no take-over":           {ingest.Request{Import: id, Verbatim: true}, sets("bob", "sky", "grey", forShop), v1.CodeOtherSigner},
+		"no import":              {ingest.Request{}, sets("bob", "sky", "grey", forShop), ""},
+		"the own value":          {ingest.Request{Import: id}, sets("ann", "sky", "grey", forShop), ""},
+		"a plain claim":          {ingest.Request{Import: id}, says("bob", "sky", "grey", forShop), ""},
+		"a new source's edition": {ingest.Request{Import: id, Staged: true}, sets("bob", "sky", "grey"), ""},
+	} {
+		f := newFixture(t).holds(c.stored)
+		answer, err := f.AssertBatch(t.Context(), c.request, lines(t, says("ann", "sky", "blue", forShop), says("ann", "sea", "blue", forShop)))
+		f.must(err)
+
+		if got := answer.Results; got[0].Code != c.want || got[1].Status != v1.StatusCreated {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
 func TestAnUnsetOfAnotherSignerBreaksACondition(t *testing.T) {
 	f := newFixture(t).holds(sets("bob", "sky", "grey", forShop))
 	seen := f.Entries

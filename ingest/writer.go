@@ -137,6 +137,7 @@ type Request struct {
 	// Lenient says that repetition and low quality only flag the claims; see limits.Config.Lenient.
 	Lenient bool
 	// Verbatim asks that decisions and descriptions be stored as they are, without a new basis or copied rules.
+	// With Staged, it says that the claims take their source over.
 	Verbatim bool
 	// Staged says that Import is the id of a stage. Without it, Import is that of a plain import, or empty.
 	Staged bool

@@ -75,7 +75,7 @@ func (view importView) Writable() int { return view.Plan.Claims - view.Forbidden
 
 // CanStart reports whether signing would import anything.
 func (view importView) CanStart() bool {
-	if view.Obstacle != "" || view.OtherSigner != "" {
+	if view.Obstacle != "" {
 		return false
 	}
 	return view.Writable() > 0 || view.Edition != nil && view.Forbidden == 0

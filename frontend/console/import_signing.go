@@ -92,7 +92,7 @@ func prepareImport(v *visit, view importView) (*page, error) {
 	switch {
 	case errors.Is(err, importer.ErrQuota):
 		return nil, &refusal{http.StatusTooManyRequests, "Nothing was stored, because " + err.Error()}
-	case errors.Is(err, importer.ErrNoEdition), errors.Is(err, importer.ErrOtherSigner):
+	case errors.Is(err, importer.ErrNoEdition):
 		return nil, &refusal{http.StatusConflict, "Nothing was stored, because " + view.Form.Worded(obstacle(err))}
 	case err != nil:
 		return nil, err

@@ -51,9 +51,7 @@ type importView struct {
 	// Edition is what the file would change as an edition. Obstacle says why it cannot be one yet.
 	Edition  *importer.EditionReport
 	Obstacle string
-	// OtherSigner says why a file that is no edition cannot replace the values of its source.
-	OtherSigner string
-	Notes       []string
+	Notes    []string
 	// Losses say what would be left out or replaced. Forbidden counts the claims that the API key may not write.
 	Losses    []string
 	Forbidden int
@@ -320,22 +318,10 @@ func (v *visit) advise(view *importView) error {
 		return v.compareEdition(view, keys)
 	}
 
-	err = v.checkSigners(view, keys)
-	if err != nil || view.Earlier == nil || view.OtherSigner != "" {
-		return err
+	if view.Earlier == nil {
+		return nil
 	}
 	return v.findReplaced(view, keys)
-}
-
-// checkSigners shows whether a plain import would stand beside the claims of another signing key.
-func (v *visit) checkSigners(view *importView, keys *importer.Remote) error {
-	options := v.importOptions(view.Form)
-	options.Warned = func(note string) { view.Notes = noteOnce(view.Notes, inBrowserTerms(note)) }
-	err := keys.CheckSigners(v.ctx, view.Plan, options)
-	if errors.Is(err, importer.ErrOtherSigner) {
-		view.OtherSigner, err = obstacle(err), nil
-	}
-	return err
 }
 
 // compareEdition shows what an edition would change, also if it may not do so without consent.
@@ -356,7 +342,8 @@ func obstacle(err error) string {
 }
 
 func inBrowserTerms(message string) string {
-	return strings.NewReplacer("in this keyring", "in this browser", "use the keyring of", "use the browser or the keyring of").Replace(message)
+	return strings.NewReplacer("in this keyring", "in this browser", "use the keyring of", "use the browser or the keyring of",
+		", or put that key into STEMEDB_SIGNING_KEY", "").Replace(message)
 }
 
 // noteOnce adds a note to a short list that lacks it.

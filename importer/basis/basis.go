@@ -179,7 +179,7 @@ func Follow(c *table.Column, d *assertion.Schema, byDefault bool) {
 	if d == nil || d.Type == "" {
 		return
 	}
-	c.Described = &table.Description{DecimalComma: d.DecimalComma, Whole: d.Type == assertion.TypeInteger}
+	c.Described = &table.Description{DecimalComma: d.DecimalComma}
 	if c.Type != table.Auto && !byDefault {
 		return
 	}

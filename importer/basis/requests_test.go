@@ -92,10 +92,10 @@ func TestWhatAColumnLearnsFromADescription(t *testing.T) {
 		byDefault bool
 		want      string
 	}{
-		{assertion.Schema{Type: "integer", DecimalComma: true}, table.Auto, false, "number as integer: comma true, whole true, literal false, checked true"},
-		{assertion.Schema{Type: "number"}, table.Text, true, "number as number: comma false, whole false, literal true, checked true"},
-		{assertion.Schema{Type: "integer", DecimalComma: true}, table.Number, false, "number as : comma true, whole true, literal false, checked false"},
-		{assertion.Schema{Type: "code"}, table.Auto, false, "text as code: comma false, whole false, literal false, checked false"},
+		{assertion.Schema{Type: "integer", DecimalComma: true}, table.Auto, false, "number as integer: comma true, literal false, checked true"},
+		{assertion.Schema{Type: "number"}, table.Text, true, "number as number: comma false, literal true, checked true"},
+		{assertion.Schema{Type: "integer", DecimalComma: true}, table.Number, false, "number as : comma true, literal false, checked false"},
+		{assertion.Schema{Type: "code"}, table.Auto, false, "text as code: comma false, literal false, checked false"},
 	} {
 		c.described.Name = "p"
 		column := table.Column{Type: c.given}
@@ -103,7 +103,7 @@ func TestWhatAColumnLearnsFromADescription(t *testing.T) {
 			t.Fatal(err)
 		}
 		d := column.Described
-		if got := fmt.Sprintf("%s as %s: comma %v, whole %v, literal %v, checked %v", column.Type, d.Type, d.DecimalComma, d.Whole, d.Literal, d.Fits != nil); got != c.want {
+		if got := fmt.Sprintf("%s as %s: comma %v, literal %v, checked %v", column.Type, d.Type, d.DecimalComma, d.Literal, d.Fits != nil); got != c.want {
 			t.Errorf("got %s, want %s", got, c.want)
 		}
 	}

@@ -72,6 +72,8 @@ type storedClaim struct {
 	full bool
 	// replaced marks a claim that is older than a complete one. It may expire before the edition is published.
 	replaced bool
+	// complete marks a claim that replaces all earlier ones, and wasSet one of those that a writer has set.
+	complete, wasSet bool
 }
 
 // cell has the claims of the file in its order, and those of the cluster newest first.

@@ -38,8 +38,8 @@ type Reader interface {
 type Options struct {
 	// Consents are the kinds of suspicious edition that the user accepts.
 	Consents []Consent
-	// TakeOver replaces the claims of the signing key that made the source's earlier imports. It needs
-	// an administrator.
+	// TakeOver replaces the claims of the signing key that made the source's earlier imports, and what any
+	// other key says in the file's cells. It also retracts values that were set. It needs an administrator.
 	TakeOver bool
 	// MaxStored, if set, bounds the stored claims that are read for the comparison.
 	MaxStored int
@@ -61,7 +61,7 @@ type Request struct {
 	// AdoptsSpellings says that Rows replaces subjects and predicates by their spellings in use.
 	AdoptsSpellings bool
 	// AgentFor returns the key that signs for a source, or nil if the source has none yet.
-	AgentFor func(source string) (*assertion.AgentID, error)
+	AgentFor func(ctx context.Context, source string) (*assertion.AgentID, error)
 	// Team is the prefix of subjects that the API key is restricted to, if any.
 	Team string
 	// Owned are the sources that the file's job owns already. It is nil if the file is in no job.
@@ -113,6 +113,9 @@ type source struct {
 	// othersClaims counts the claims of other keys that its first edition leaves alone, and overrides has those that a rule prefers.
 	othersClaims int
 	overrides    map[assertion.Question]override
+	// setCells counts the cells in which the edition would retract a value that was set, and firstSet is the first such value.
+	setCells int
+	firstSet string
 }
 
 func newComparer(r Request, reader Reader) *comparer {
@@ -133,7 +136,7 @@ func newComparer(r Request, reader Reader) *comparer {
 func Compare(ctx context.Context, r Request, reader Reader) (*Comparison, error) {
 	c := newComparer(r, reader)
 	c.result.toStore = spill.NewBits(r.Plan.Claims)
-	sorted := newSortedCells(r.Plan.TempDir(), c.sources)
+	sorted := newSortedCells(r.Plan, c.sources)
 	defer sorted.Close()
 
 	newest, err := c.readBothSides(ctx, sorted)
@@ -151,6 +154,9 @@ func Compare(ctx context.Context, r Request, reader Reader) (*Comparison, error)
 		return nil, err
 	}
 	for _, s := range c.byName() {
+		if err := s.checkSetValues(); err != nil {
+			return nil, err
+		}
 		c.decideEdition(s)
 		if err := c.checkOthersClaims(s); err != nil {
 			return nil, err
@@ -320,6 +326,9 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 	lacksPart := (allValuesCount || c.Plan.Mapping().RowsAsList) && change.kind == Changed && len(change.withdraw) > 0 && len(both.file) < len(both.stored)
 	if lacksRow || lacksPart {
 		c.beyondPage = cmp.Or(c.beyondPage, key.subject)
+	}
+	if !c.TakeOver {
+		s.noteSetValues(key, &change, rules)
 	}
 	c.addClaims(s, key, &change)
 	c.count(s, key, &change)

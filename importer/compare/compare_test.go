@@ -439,7 +439,7 @@ func TestCellsAreComparedWholeAcrossChunks(t *testing.T) {
 
 	r := c.request(wide("s0999,p;z,\n", 200))
 	comparer := newComparer(r, c)
-	sorted := newSortedCells(r.Plan.TempDir(), comparer.sources)
+	sorted := newSortedCells(r.Plan, comparer.sources)
 	defer sorted.Close()
 	if _, err := comparer.readBothSides(t.Context(), sorted); err != nil {
 		t.Fatal(err)

@@ -22,6 +22,7 @@
 //   - Nothing is added that was erased or rejected, or that waits for a review (blocks.go).
 //   - Only the claims of the source's own signing key and its predecessors are withdrawn, unless an
 //     administrator takes the source over (owner.go).
+//   - An edition is refused if it would retract a value that a writer has set (set_values.go).
 //   - A first edition is refused if standing rules would no longer prefer the claims of other keys (overrides.go).
 //   - A take-over signs the unchanged claims as they are stored, and keeps the date of a source whose values
 //     are all the same. It then changes no answer, and challenges no decision.

@@ -170,7 +170,7 @@ func (c *cluster) record(source assertion.Hash, by assertion.AgentID, date, posi
 // apply carries a comparison out, as package importer and a node do together.
 func (c *cluster) apply(r Request, result *Comparison) (edited map[string]MemoSource) {
 	c.t.Helper()
-	agent, _ := r.AgentFor("")
+	agent, _ := r.AgentFor(context.Background(), "")
 	by, sent := *cmp.Or(agent, &ownKey), 0
 	err := r.Plan.EachFiltered(context.Background(), result.Keep, func(row mapping.MappedRow) error {
 		for _, u := range row.Claims {
@@ -237,7 +237,7 @@ func (c *cluster) request(f file, changes ...func(*Request)) Request {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	r := Request{Plan: plan, Index: c.index, Now: now, AgentFor: func(string) (*assertion.AgentID, error) { return &ownKey, nil }}
+	r := Request{Plan: plan, Index: c.index, Now: now, AgentFor: func(context.Context, string) (*assertion.AgentID, error) { return &ownKey, nil }}
 	r.Rows = func(ctx context.Context, visit func(*mapping.MappedRow)) error {
 		return plan.Each(ctx, func(row mapping.MappedRow) error { visit(&row); return c.called("Rows") })
 	}
@@ -248,7 +248,9 @@ func (c *cluster) request(f file, changes ...func(*Request)) Request {
 }
 
 func signedBy(agent *assertion.AgentID) func(*Request) {
-	return func(r *Request) { r.AgentFor = func(string) (*assertion.AgentID, error) { return agent, nil } }
+	return func(r *Request) {
+		r.AgentFor = func(context.Context, string) (*assertion.AgentID, error) { return agent, nil }
+	}
 }
 
 func takingOver(r *Request) { r.TakeOver = true }

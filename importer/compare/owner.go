@@ -65,7 +65,7 @@ func (c *comparer) withPredecessors(ctx context.Context, agent assertion.AgentID
 
 // findOwner finds the latest edition of a source, and checks that the importer may replace it.
 func (c *comparer) findOwner(ctx context.Context, s *source) (err error) {
-	if s.agent, err = c.AgentFor(s.Name); err != nil {
+	if s.agent, err = c.AgentFor(ctx, s.Name); err != nil {
 		return err
 	}
 	signer, own, err := c.readImports(ctx, s)
@@ -79,26 +79,22 @@ func (c *comparer) findOwner(ctx context.Context, s *source) (err error) {
 	case c.TakeOver:
 		s.takenKeys, err = c.withPredecessors(ctx, *signer)
 	default:
-		refusal, err := c.describeOwner(ctx, s, *signer, "--take-over")
-		if err != nil {
-			return err
-		}
-		return fmt.Errorf("%w: %s", ErrNoEdition, refusal)
+		return c.refuseForOwner(ctx, s, *signer)
 	}
 	return err
 }
 
-// maxCountedPages bounds what describeOwner reads.
+// maxCountedPages bounds what refuseForOwner reads.
 const maxCountedPages = 100
 
-// describeOwner says that a source belongs to another key, and what to do. flags are those that take it over.
-func (c *comparer) describeOwner(ctx context.Context, s *source, key assertion.AgentID, flags string) (string, error) {
+// refuseForOwner returns the error for a source that belongs to another key.
+func (c *comparer) refuseForOwner(ctx context.Context, s *source, key assertion.AgentID) error {
 	q := client.Query{Source: &s.Hash, Agent: &key, IncludeRetracted: true, Limit: v1.MaxLimit}
 	claims := 0
 	for range maxCountedPages {
 		page, err := c.reader.Query(ctx, q)
 		if err != nil {
-			return "", fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.Name), err)
+			return fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.Name), err)
 		}
 
 		claims += len(page.Assertions)
@@ -112,10 +108,10 @@ func (c *comparer) describeOwner(ctx context.Context, s *source, key assertion.A
 	if q.Cursor != "" {
 		amount += " or more"
 	}
-	return fmt.Sprintf("the source %s was imported with the signing key %.12s, which is not its key in this keyring, and no other key can replace "+
+	return fmt.Errorf("%w: the source %s was imported with the signing key %.12s, which is not its key in this keyring, and no other key can replace "+
 		"its values; import the file as another source, or have that key's imports undone; only if this import has lost that key, "+
-		"use the keyring of the earlier import, or have an administrator add %s; the file then replaces that key's %s",
-		table.Quote(s.Name), key.String(), flags, amount), nil
+		"use the keyring of the earlier import, or put that key into STEMEDB_SIGNING_KEY, or have an administrator add --take-over; the file then replaces that key's %s",
+		ErrNoEdition, table.Quote(s.Name), key.String(), amount)
 }
 
 // readImports goes through the imports of a source, newest first, until it finds an edition. It returns the
@@ -153,67 +149,4 @@ func latestDate(made *v1.Import) uint64 {
 		return max(made.CommittedAt, edition.Timestamp)
 	}
 	return made.CommittedAt
-}
-
-// OtherSigner is a signing key that has imported claims on a source, and is not the importer's.
-type OtherSigner struct {
-	Agent assertion.AgentID
-	// Owns says that the source belongs to this key, so that the importer could not make its next edition.
-	Owns bool
-	// Refusal says so in words, with the remedy. It is empty unless Owns is set.
-	Refusal string
-}
-
-// FindOtherSigner returns a key whose claims a plain import of a source would stand beside instead of replacing
-// them, or nil. It looks at the owner of the source, and at the signers of its latest imports. Of the request,
-// it needs only AgentFor and Team.
-func FindOtherSigner(ctx context.Context, r Request, reader Reader, name string) (_ *OtherSigner, err error) {
-	c := &comparer{Request: r, reader: reader, sources: map[assertion.Hash]*source{}}
-	s := c.source(name)
-	if s.agent, err = c.AgentFor(name); err != nil {
-		return nil, err
-	}
-	signer, own, err := c.readImports(ctx, s)
-	if err != nil || signer == nil {
-		return nil, err
-	}
-	candidates := []OtherSigner{{Agent: *signer, Owns: !own}}
-	latest, err := reader.Imports(ctx, &s.Hash, "", basis.ImportsPerPage)
-	if err != nil {
-		return nil, err
-	}
-	for _, made := range latest.Imports {
-		of := &made.Sources[0]
-		listed := slices.ContainsFunc(candidates, func(other OtherSigner) bool { return other.Agent == of.AgentID })
-		if !listed && made.State != v1.ImportUndone && (of.Team == "" || of.Team == c.Team) {
-			candidates = append(candidates, OtherSigner{Agent: of.AgentID, Owns: !own})
-		}
-	}
-	for _, other := range candidates {
-		counts, err := c.hasOthersClaims(ctx, s, other.Agent)
-		if err != nil {
-			return nil, err
-		}
-		if !counts {
-			continue
-		}
-
-		if other.Owns {
-			other.Refusal, err = c.describeOwner(ctx, s, other.Agent, "--edition and --take-over")
-		}
-		return &other, err
-	}
-	return nil, nil
-}
-
-// hasOthersClaims reports whether a key is not the source's own, and has signed a claim on it that still counts.
-func (c *comparer) hasOthersClaims(ctx context.Context, s *source, key assertion.AgentID) (bool, error) {
-	if own, err := c.isOwnKey(ctx, s, key); own || err != nil {
-		return false, err
-	}
-	page, err := c.reader.Query(ctx, client.Query{Source: &s.Hash, Agent: &key, IncludeRetracted: true, Limit: 1})
-	if err != nil {
-		return false, fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.Name), err)
-	}
-	return len(page.Assertions) > 0, nil
 }

@@ -2,11 +2,9 @@ package compare
 
 import (
 	"errors"
-	"reflect"
 	"strings"
 	"testing"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/importer/basis"
 )
@@ -74,9 +72,9 @@ func TestTakingOverTheOwnSourceLeavesTheClaimsOfOthers(t *testing.T) {
 	c.edition(rows("a,1", 100))
 	c.byHand("x", "1", otherKey)
 	expectCounts(t, c.compare(rows("a,1", 100), takingOver), "editions=1 unchanged=1")
-	if c.requests["SigningKeys"] > 0 {
-		t.Errorf("the claims of others were read: %v", c.requests)
-	}
+
+	c.edition(rows("a,1", 100), takingOver)
+	c.expect("a=1@100 x=1@7")
 }
 
 func TestASuccessorContinuesTheEditionsOfItsPredecessor(t *testing.T) {
@@ -189,35 +187,4 @@ func TestAnotherKeysSignatureKeepsNoValueAsHistory(t *testing.T) {
 	}
 	c.edition(rows("a,2 b,2", 200))
 	c.expect("a=2@200 b=1@100 b=2@200")
-}
-
-func TestWhoseClaimsAPlainImportWouldStandBeside(t *testing.T) {
-	plain := func(c *cluster, by assertion.AgentID) *v1.Import {
-		c.byHand("x", by.String(), by)
-		return c.record(atlas, by, 0, 0)
-	}
-	for name, tc := range map[string]struct {
-		history func(*cluster)
-		want    *OtherSigner
-	}{
-		"a new source":              {func(*cluster) {}, nil},
-		"the own import":            {func(c *cluster) { plain(c, ownKey) }, nil},
-		"a predecessor's":           {func(c *cluster) { c.keys = []assertion.AgentID{oldKey, ownKey}; plain(c, oldKey) }, nil},
-		"another key's":             {func(c *cluster) { plain(c, otherKey) }, &OtherSigner{Agent: otherKey, Owns: true}},
-		"another key's edition":     {func(c *cluster) { c.edition(rows("a,1", 100), signedBy(&otherKey)); plain(c, ownKey) }, &OtherSigner{Agent: otherKey, Owns: true}},
-		"one beside the own":        {func(c *cluster) { plain(c, ownKey); plain(c, otherKey) }, &OtherSigner{Agent: otherKey, Owns: false}},
-		"an undone one":             {func(c *cluster) { plain(c, otherKey).State = v1.ImportUndone }, nil},
-		"another team's":            {func(c *cluster) { plain(c, otherKey).Sources[0].Team = "ops/" }, nil},
-		"one whose claims are gone": {func(c *cluster) { c.record(atlas, otherKey, 0, 0) }, nil},
-	} {
-		c := newCluster(t)
-		tc.history(c)
-		got, err := FindOtherSigner(t.Context(), c.request(rows("a,1", 200)), c, "atlas")
-		if got != nil && got.Owns == strings.Contains(got.Refusal, "--take-over") {
-			got.Refusal = ""
-		}
-		if err != nil || !reflect.DeepEqual(got, tc.want) {
-			t.Errorf("%s: got %+v, %v", name, got, err)
-		}
-	}
 }

@@ -26,19 +26,22 @@ const (
 	sharedRecord           // as storedRecord, for a claim that another key has signed too
 	takenOverRecord        // as storedRecord, for a claim of the signer from whom the source is taken over
 	fullRecord             // as takenOverRecord, for a claim that has no room for another signature
+	rivalRecord            // as takenOverRecord, for a claim of any other signer; it is dropped unless the file has its cell
 )
 
 // sortedCells collects both sides of a comparison. It keeps the first error, which eachChunk returns.
 type sortedCells struct {
 	*spill.Sorter
 	// sources are those of the comparison, by their hashes.
-	sources    map[assertion.Hash]*source
+	sources map[assertion.Hash]*source
+	// dated says that the rows of the file have dates of their own.
+	dated      bool
 	key, value []byte
 	err        error
 }
 
-func newSortedCells(tempDir string, sources map[assertion.Hash]*source) *sortedCells {
-	return &sortedCells{Sorter: spill.NewSorter(tempDir), sources: sources}
+func newSortedCells(plan *mapping.Plan, sources map[assertion.Hash]*source) *sortedCells {
+	return &sortedCells{Sorter: spill.NewSorter(plan.TempDir()), sources: sources, dated: plan.Dated()}
 }
 
 func (c *sortedCells) begin(kind byte, s *Source, key cellKey) {
@@ -135,7 +138,7 @@ func (c *sortedCells) eachChunk(ctx context.Context, visit func(*chunk) error) e
 		}
 		lastCell = append(lastCell[:0], key...)
 		if kind != blankRecord {
-			return part.add(kind, record)
+			return part.add(kind, record, c.dated)
 		}
 		lastBlank = string(record)
 		part.blankSubjects[lastBlank] = true
@@ -148,7 +151,7 @@ func (c *sortedCells) eachChunk(ctx context.Context, visit func(*chunk) error) e
 }
 
 // add decodes the record of a claim, and adds the claim to its cell.
-func (part *chunk) add(kind byte, record []byte) error {
+func (part *chunk) add(kind byte, record []byte, dated bool) error {
 	const numberBytes = 8
 	number, record := binary.BigEndian.Uint64(record), record[numberBytes:] // or the log index, of a stored claim
 	var hash assertion.Hash
@@ -167,6 +170,9 @@ func (part *chunk) add(kind byte, record []byte) error {
 	}
 	key := keyOf(claim)
 	both := part.cells[key]
+	if kind == rivalRecord && (both == nil || len(both.file) == 0) {
+		return nil
+	}
 	if both == nil {
 		both = new(cell)
 		part.cells[key] = both
@@ -180,12 +186,23 @@ func (part *chunk) add(kind byte, record []byte) error {
 			both.file[i].content = contentOf(both.file[i].Claim)
 		}
 	}
-	both.stored = append(both.stored, storedClaim{
-		hash: hash, content: contentOf(claim), timestamp: claim.Timestamp, value: claim.Object, list: claim.List(),
-		takenOver: kind == takenOverRecord || kind == fullRecord, shared: kind == sharedRecord, full: kind == fullRecord,
-		replaced: claim.Timestamp < both.lastSet,
-	})
-	if claim.Complete() {
+	stored := storedClaim{
+		hash: hash, timestamp: claim.Timestamp, value: claim.Object, list: claim.List(),
+		takenOver: kind == takenOverRecord || kind == fullRecord || kind == rivalRecord, shared: kind == sharedRecord,
+		full:     kind == fullRecord,
+		replaced: claim.Timestamp < both.lastSet, complete: claim.Complete(), wasSet: mapping.WasSet(claim),
+	}
+	// The complete list of a plain import can stand for the same list of an edition. It cannot if the edition has to sign
+	// that very claim, or if the lists of several dates must all count.
+	if !stored.takenOver && !dated {
+		if err := mapping.UnmarkCompleteCell(claim); err != nil {
+			return err
+		}
+	}
+	stored.content = contentOf(claim)
+
+	both.stored = append(both.stored, stored)
+	if stored.complete {
 		both.lastSet = max(both.lastSet, claim.Timestamp)
 	}
 	both.lastLogIndex = max(both.lastLogIndex, number)

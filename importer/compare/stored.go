@@ -16,7 +16,7 @@ import (
 // of those claims and of the source's latest edition.
 func (c *comparer) readStored(ctx context.Context, s *source, sorted *sortedCells) (newest uint64, _ error) {
 	q := client.Query{Source: &s.Hash, IncludeRetracted: true, Limit: v1.MaxLimit}
-	if s.signedLatest {
+	if s.signedLatest && !c.TakeOver {
 		q.Agent = s.agent
 	}
 	if s.Latest != nil {
@@ -30,6 +30,9 @@ func (c *comparer) readStored(ctx context.Context, s *source, sorted *sortedCell
 			return err
 		}
 		if !own && !s.takesAll && !slices.ContainsFunc(s.takenKeys, claim.HasSigner) {
+			if c.TakeOver {
+				sorted.addStored(&s.Source, a, claim, rivalRecord)
+			}
 			return c.noteOthersClaim(ctx, s, a)
 		}
 		kind, err := c.storedKind(ctx, s, claim, own)

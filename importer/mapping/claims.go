@@ -25,6 +25,8 @@ type Unsigned struct {
 	// Plan.Each sets them.
 	Number int `json:"-"`
 	Row    int `json:"-"`
+	// WholeList says that its cell is a list, however short, and that no earlier row has other values for the same time.
+	WholeList bool `json:"-"`
 
 	field   field
 	typedBy *valueColumn
@@ -101,7 +103,7 @@ func (p *Plan) mapRow(read table.Row, in *claimBuffer) MappedRow {
 // a part of it would say that the source does not give the rest.
 func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assertion, source string, in *claimBuffer) error {
 	column, cells := p.objectCells(row, object)
-	before := len(in.unsigned)
+	before, isList := len(in.unsigned), column.isList(row.Cell(object.index))
 	for _, cell := range cells {
 		value, err := column.read(cell, source)
 		if err != nil {
@@ -110,12 +112,13 @@ func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assert
 		if value.Type == "" {
 			continue
 		}
-		if err := column.checkAllowed(cell, value); err != nil {
+		stated := column.object(value)
+		if err := column.checkFit(cell, stated); err != nil {
 			return err
 		}
 		in.claims = append(in.claims, *shared) // if this reallocates, pointers to the earlier claims stay valid
 		claim := &in.claims[len(in.claims)-1]
-		claim.Object = column.object(value)
+		claim.Object = stated
 		if p.mapper.mapping.ObjectColumn == "" {
 			claim.Predicate = object.name
 		}
@@ -126,7 +129,7 @@ func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assert
 		}
 		in.unsigned = append(in.unsigned, Unsigned{
 			Line: row.Line, Column: object.name, Source: source, Claim: claim, field: object, typedBy: column, kind: value.Type, cell: cell.Text,
-			quoted: cell.Kind == table.StringCell,
+			quoted: cell.Kind == table.StringCell, WholeList: isList,
 		})
 	}
 	if len(in.unsigned)-before < 2 {
@@ -204,13 +207,19 @@ func (p *Plan) objectCells(row *table.Row, object field) (*valueColumn, []table.
 	}
 	cells := p.oneCell[:]
 	cells[0] = cell
-	if cell.List || column.split != "" {
+	if column.isList(cell) {
 		cells = cell.Items(column.split)
 	}
 	for i := range cells {
 		cells[i] = p.cleaned(column, cells[i])
 	}
 	return column, cells
+}
+
+// isList reports whether a cell gives a claim for each of its values.
+func (c *valueColumn) isList(cell table.Cell) bool {
+	isOneValue := c.ordered != nil && *c.ordered
+	return (cell.List || c.split != "") && !isOneValue
 }
 
 // cleaned applies the null pattern and the normalisations to a value.

@@ -41,7 +41,7 @@ type valueColumn struct {
 	lookedUp bool
 	dates    *dateColumn
 	amounts  *amountColumn
-	// checker is nil unless the file is an edition, and the description says which values are allowed.
+	// checker is nil unless the description has a type, or says which values are allowed.
 	checker *measure.Checker
 
 	percentages percentages

@@ -70,7 +70,7 @@ func TestTheOrderOfDayAndMonthBelongsToTheSource(t *testing.T) {
 		{"columns that differ", "value_columns: [v, w, x]", "s,v,w,x a,02/01/2020,11/21/2023,21/11/2023", "dmy", "", january, "as the predicate is described", ""},
 		{"the timestamps", "timestamp_column: t", "s,v,t a,02/01/2020,11/21/2023", "dmy", "", february, "as other dates in the file show", ""},
 		{"the description", "", open, "dmy", "", january, "day first, as the predicate is described", ""},
-		{"nothing", "", open, "", "", "a v='02/01/2020'", "may have the day or the month first", ""},
+		{"nothing", "", open, "", "", "does not fit the described type date", "may have the day or the month first", ""},
 		{"a missing mark proves nothing", "missing: [31/12/9999]", american + " c,31/12/9999", "", "", february, "", "mdy"},
 		{"a long table", longTable, "s,p,o a,v,02/01/2020 b,v,11/21/2023 a,w,21/11/2023", "", "", february, "", "mdy"},
 		{"a list", "split: ;", "s,v a,02/01/2020;11/21/2023", "dmy", "", february + ", a v='2023-11-21'", "", "mdy"},
@@ -120,12 +120,9 @@ func TestTheOrdersOfVeryManySourcesAreNotLookedUp(t *testing.T) {
 	}
 }
 
-func TestAPlainImportAsksOnlyForDescriptionsThatMayMatter(t *testing.T) {
-	down := &knownCluster{err: errors.New("the node is down")}
-	_, err := plainImport(t, "value_columns: [v, w]", "s,v,w a,1.5,word", down)
-	same(t, "words and numbers", message(err), "")
-	_, err = plainImport(t, "", "s,v a,$5", down)
-	same(t, "an amount", message(err), "the node is down")
+func TestAPlainImportFailsWithoutItsDescriptions(t *testing.T) {
+	_, err := plainImport(t, "", "s,v a,word", &knownCluster{err: errors.New("the node is down")})
+	same(t, "the error", message(err), "the node is down")
 }
 
 func TestRefusedRowsKeepTheOrderOfTheirFile(t *testing.T) {
@@ -200,7 +197,7 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 }
 
 func TestOnlyAColumnWithoutATypeHasItsBareNumbersRespelled(t *testing.T) {
-	for described, want := range map[assertion.ValueType]string{"": "'1200'", assertion.TypeCode: "'1.200'", assertion.TypeNumber: "'1200'"} {
+	for described, want := range map[assertion.ValueType]string{"": "'1200'", assertion.TypeCode: "'1.200'", assertion.TypeNumber: "1200"} {
 		plan, err := plainImport(t, "decimal_mark: comma", "s;v a;1.200", &knownCluster{description: assertion.Schema{Type: described}})
 		if err != nil {
 			t.Fatal(err)

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/importer/basis"
@@ -31,14 +29,9 @@ func (p *Plan) predicateOf(c *valueColumn) string {
 	return c.Name
 }
 
-// describe has a column read as dates, amounts or percentages if its predicate is described so. It asks only once the
-// column has a cell for which that matters, so that most plain imports need no request.
-//
-// A plain import also takes the type from the description, as an edition has done already, if the column
-// holds money or the mapping is that of an edition.
-func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) error {
-	fromEdition := p.mapper.mapping.FromEdition
-	if c.lookedUp || p.lookup == nil || p.Basis == nil && !fromEdition && !c.mayBeRewritten(cell) {
+// describe has a column follow the description of its predicate: its type, its dates, amounts and percentages, and what it allows.
+func (p *Plan) describe(ctx context.Context, c *valueColumn) error {
+	if c.lookedUp || p.lookup == nil {
 		return nil
 	}
 	c.lookedUp = true
@@ -46,7 +39,7 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	if d == nil {
 		return err
 	}
-	if d.Allow != nil && (p.Basis != nil || fromEdition) {
+	if d.Type != "" || d.Allow != nil {
 		c.checker = measure.NewChecker(d)
 	}
 	if c.reference || c.ordered != nil && *c.ordered {
@@ -60,7 +53,7 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	}
 	c.percentages.asShown = d.Unit == "%" && c.scale == nil
 	c.amounts = c.newAmountColumn(d)
-	if p.Basis == nil && (fromEdition || c.amounts != nil) {
+	if p.Basis == nil { // which has done this already
 		basis.Follow(&c.Column, d, c.untyped)
 	}
 	if d.Type == assertion.TypeDate && (c.Type == table.Text || c.Type == table.Auto) {
@@ -69,13 +62,13 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	return nil
 }
 
-// checkAllowed refuses a value of an edition that its predicate's schema rules out.
-func (c *valueColumn) checkAllowed(cell table.Cell, value table.Value) error {
+// checkFit refuses a value that a node would refuse in a set, whatever type the mapping has given it.
+func (c *valueColumn) checkFit(cell table.Cell, value assertion.ObjectValue) error {
 	if c.checker == nil {
 		return nil
 	}
-	if problem := c.checker.Disallowed(c.object(value)); problem != "" {
-		return fmt.Errorf("%s %s: correct it, or change allow in the predicate's schema", table.Quote(cell.Trimmed()), problem)
+	if problem := c.checker.Misfit(value); problem != "" {
+		return c.explainCurrency(cell, fmt.Errorf("%s %s: correct it, or change the predicate's schema", table.Quote(cell.Trimmed()), problem))
 	}
 	return nil
 }
@@ -87,16 +80,6 @@ func (p *Plan) takesMany(ctx context.Context, predicate string) (bool, error) {
 	}
 	d, err := p.lookup.Description(ctx, predicate)
 	return assertion.ManyValued(predicate, d), err
-}
-
-// mayBeRewritten reports whether a cell could be a date, an amount or a percentage, other than a plain number
-// that every description reads alike.
-func (c *valueColumn) mayBeRewritten(cell table.Cell) bool {
-	if !strings.ContainsAny(cell.Text, "0123456789") {
-		return false
-	}
-	_, err := strconv.ParseFloat(cell.Trimmed(), 64)
-	return err != nil || cell.Percent || c.dateFormat != "" || c.Type == table.Text && table.IsAmbiguous(cell.Text)
 }
 
 // hasValue reports whether a cell is sound, and neither empty nor marked as missing.

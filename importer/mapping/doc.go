@@ -13,14 +13,14 @@
 //   - A file and a mapping always give the same claims, in the order of their rows.
 //   - A plan refuses all that a node would refuse for the claim alone, such as a future time.
 //   - A bad cell or row is refused, and the rest is read. A refusal keeps the file's own cells.
-//   - With Input.Basis, descriptions and the last edition decide how the columns are read.
+//   - Descriptions decide how the columns are read, and a value that does not fit is refused as in a set (descriptions.go).
+//     With Input.Basis, the last edition decides what they leave open.
 //   - The values of a predicate that is described as a date are given in the form of ISO 8601. The order of day
 //     and month is that of the source, and a file that contradicts it gives no plan (dates.go).
 //   - An amount in the currency that is its predicate's unit is given without that currency (amounts.go).
-//     Also in a plain import, such a column has the described type, and so has any column with Mapping.FromEdition.
 //   - A workbook's percent cell gives the number that it shows if the unit is % and the column has no scale (percentages.go).
 //   - The values of a list in one cell are marked as a list, so they all count. They are a set,
-//     unless the column is read as one ordered value.
+//     unless the column is read as one ordered value. A plain import also marks them as complete (complete_lists.go).
 //   - A plan keeps one bit in memory for each claim. All else that grows with the file is in temporary files.
 //   - Plan.Each fails if the file has changed since it was opened.
 //

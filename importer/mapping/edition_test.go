@@ -105,8 +105,8 @@ func TestAColumnOfTheLastEditionNeedsNoFurtherSamples(t *testing.T) {
 
 func TestADescriptionDecidesTheTypeUnlessTheMappingDoes(t *testing.T) {
 	for keys, want := range map[string]string{
-		"":                  `a v=7, line 3: column v: "7.5" does not give a whole number below 2^53: correct it, or describe the predicate as a number`,
-		"object_type: text": "a v='7', b v='7.5'",
+		"":                  `a v=7, line 3: column v: "7.5" is not of type integer: correct it, or change the predicate's schema`,
+		"object_type: text": `a v='7', line 3: column v: "7.5" is not of type integer: correct it, or change the predicate's schema`,
 	} {
 		same(t, keys, strings.Join(outcomes(t, openEdition(t, mappingWith(t, keys), "s,v\na,7\nb,7.5\n", describing("v", assertion.TypeInteger))), ", "), want)
 	}

@@ -26,7 +26,7 @@ type Input struct {
 	EarlierTimes []uint64
 	// Basis, if set, has the input read as an edition: by the descriptions of its predicates, and as the last edition was.
 	Basis *basis.ClusterLookup
-	// Lookup, if set, has dates and amounts read by their descriptions although the input is no edition.
+	// Lookup, if set, has the columns read by their descriptions although the input is no edition.
 	Lookup Lookup
 	opened io.Closer
 }

@@ -50,8 +50,6 @@ type Mapping struct {
 	ObjectType string `yaml:"object_type,omitempty"`
 	// DefaultType says that nobody chose ObjectType, so that a description may decide the type.
 	DefaultType bool `yaml:"-" json:"-"`
-	// FromEdition says that the mapping is that of an edition. A plain import then follows all descriptions, as that did.
-	FromEdition bool `yaml:"-" json:"-"`
 	// NullPattern matches values that say nothing; empty ones never do.
 	NullPattern string `yaml:"null_pattern,omitempty"`
 	// Normalize rewrites values: PATTERN or PATTERN=TEMPLATE. The first match of

@@ -203,7 +203,7 @@ func (p *Plan) infer(ctx context.Context) error {
 			column, cells := p.objectCells(&row, object)
 			for _, cell := range cells {
 				if lookupErr == nil {
-					lookupErr = p.describe(ctx, column, cell)
+					lookupErr = p.describe(ctx, column)
 				}
 				p.surveyDate(column, row, cell)
 				column.percentages.observe(cell)
@@ -343,6 +343,7 @@ func (p *Plan) EachFiltered(ctx context.Context, keep func(Unsigned) bool, visit
 				p.Amend(u.Claim)
 			}
 			u.Number, u.Row = n, rows
+			u.WholeList = u.WholeList && !p.shared.continued.Has(n)
 			switch {
 			case p.shared.repeated.Has(n):
 				row.Repeated++

@@ -6,12 +6,8 @@ import (
 	"math/big"
 	"strconv"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/importer/table"
-	"github.com/stemedb/stemedb/lens/measure"
 )
-
-var integers = measure.NewReader(&assertion.Schema{Type: assertion.TypeInteger})
 
 // parseScale reads a factor such as 1000000, 1e-3 or 1/60. It returns nil if there is none.
 func parseScale(text string) *big.Rat {
@@ -35,18 +31,14 @@ func (c *valueColumn) read(cell table.Cell, source string) (table.Value, error) 
 	if err != nil {
 		return value, c.explainCurrency(cell, err)
 	}
-	if value.Type != table.Number || value.Number == 0 {
+	if c.scale == nil || value.Type != table.Number || value.Number == 0 {
 		return value, nil
 	}
-	if c.scale != nil {
-		exact, _ := new(big.Rat).SetString(strconv.FormatFloat(value.Number, 'e', -1, 64)) // it is finite
-		value.Number, _ = exact.Mul(exact, c.scale).Float64()
-		if value.Number == 0 || math.IsInf(value.Number, 0) {
-			return value, fmt.Errorf("%s is too large or too small for a number once it is scaled", table.Quote(cell.Trimmed()))
-		}
-	}
-	if c.Described != nil && c.Described.Whole && !integers.Fits(assertion.Number(value.Number)) {
-		return table.Value{}, fmt.Errorf("%s does not give a whole number below 2^53: correct it, or describe the predicate as a number", table.Quote(cell.Trimmed()))
+
+	exact, _ := new(big.Rat).SetString(strconv.FormatFloat(value.Number, 'e', -1, 64)) // it is finite
+	value.Number, _ = exact.Mul(exact, c.scale).Float64()
+	if value.Number == 0 || math.IsInf(value.Number, 0) {
+		return value, fmt.Errorf("%s is too large or too small for a number once it is scaled", table.Quote(cell.Trimmed()))
 	}
 	return value, nil
 }

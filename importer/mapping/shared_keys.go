@@ -39,6 +39,8 @@ type sharedKeys struct {
 	// keys counts all keys, and repeated has a bit for each claim, set if the same claim comes again later.
 	keys     int
 	repeated spill.Bits
+	// continued has a bit for each claim whose key has other values in an earlier row.
+	continued spill.Bits
 	// questions counts the keys with different values, and first has those that begin earliest.
 	questions int
 	first     []conflictingRows
@@ -172,7 +174,7 @@ type keyGroup struct {
 // findSharedKeys goes through the claims that a keyLog has recorded. The result is valid while the file is open.
 func (p *Plan) findSharedKeys(ctx context.Context, log *spill.Log) (*sharedKeys, error) {
 	file := p.file
-	s := &sharedKeys{asList: p.Mapping().RowsAsList, edition: p.Basis != nil, repeated: spill.NewBits(p.Claims)}
+	s := &sharedKeys{asList: p.Mapping().RowsAsList, edition: p.Basis != nil, repeated: spill.NewBits(p.Claims), continued: spill.NewBits(p.Claims)}
 	// Claims that share a key go into a second log, by their identity too. One key may have more claims than fit in memory.
 	alike, firsts := spill.New(file.TempDir), map[string]string{}
 	defer alike.Close()
@@ -216,7 +218,7 @@ func (p *Plan) findSharedKeys(ctx context.Context, log *spill.Log) (*sharedKeys,
 			}
 		}
 		if !s.asList {
-			return nil
+			return s.noteContinued(each, groups)
 		}
 		return s.writeMarks(each, groups, file)
 	})
@@ -270,6 +272,21 @@ func (s *sharedKeys) note(key string, c conflictingRows) {
 	if len(s.first) > reportedConflicts {
 		s.first, s.cut = s.first[:reportedConflicts], true
 	}
+}
+
+// noteContinued notes the claims of each group that are not in its first row.
+func (s *sharedKeys) noteContinued(each spill.Replay, groups map[string]*keyGroup) error {
+	return each(func(key, record string) error {
+		g := groups[key]
+		if g == nil {
+			return nil
+		}
+
+		if c := decodeKeyed(record); c.at.row != g.lines[0].row {
+			s.continued.Add(c.number)
+		}
+		return nil
+	})
 }
 
 // writeMarks gives each group a mark that follows from its values, so that the same list gives

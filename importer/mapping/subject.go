@@ -1,7 +1,6 @@
 package mapping
 
 import (
-	"context"
 	"encoding/hex"
 	"fmt"
 
@@ -48,12 +47,4 @@ func (m *Mapping) FixedSource() assertion.Hash {
 		return assertion.Hash{}
 	}
 	return client.SourceHash(table.CleanName(m.Source))
-}
-
-// FirstSources returns up to limit of the sources that the first rows name, in their order.
-func (p *Plan) FirstSources(ctx context.Context, limit int) ([]string, error) {
-	if p.source.name == "" {
-		return []string{table.CleanName(p.mapper.mapping.Source)}, nil
-	}
-	return p.table.FirstNames(ctx, p.source.index, limit)
 }

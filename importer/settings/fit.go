@@ -28,7 +28,6 @@ type Proposal struct {
 // What is not stored gets the default of a first import, so that --resume takes the mapping for the same one.
 func (s *Settings) Proposed() mapping.Mapping {
 	m := *s.Mapping
-	m.FromEdition = s.Editions
 	m.ValueColumns, m.Columns, m.Fields = slices.Clone(m.ValueColumns), maps.Clone(m.Columns), maps.Clone(m.Fields)
 	if m.SourceColumn == "" {
 		m.Source = s.Source

@@ -80,8 +80,6 @@ type Description struct {
 	// Such a cell stays a text, and any other text is refused.
 	Fits         func(text string) bool
 	DecimalComma bool
-	// Whole says that numbers must be whole once they are scaled, which the caller checks.
-	Whole bool
 	// Literal says that the mapping alone would take the cells as texts. They then mean what such texts
 	// would: "none" is a value, and the decimal mark is a point unless the file gives reason to doubt that.
 	Literal bool

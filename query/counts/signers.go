@@ -32,10 +32,22 @@ type Access struct {
 // SignerCheck finds the Access for the claims of one request, before they are stored.
 type SignerCheck struct {
 	Reader query.Reader
+	// Imported says that the claims are the cells of a table, and Staged that they belong to an edition.
+	Imported, Staged bool
 
-	// amounts has the results of amountOf, and counted is how many claims those took.
-	amounts map[signerOnSource]string
+	// unused says of the sources so far whether they have no claims.
+	unused map[assertion.Hash]bool
+	// keepers has the results of readKeeper, and counted is how many claims those took.
+	keepers map[signerOnSource]keeperRecords
 	counted int
+}
+
+// keeperRecords is what a signer whose values are in the way has stored for a source.
+type keeperRecords struct {
+	// amount is as in "3 values".
+	amount string
+	// latestImport is zero if none of the source's latest imports is the signer's.
+	latestImport assertion.Hash
 }
 
 type signerOnSource struct {
@@ -48,6 +60,13 @@ func (s *SignerCheck) Access(a *assertion.Assertion) (Access, error) {
 	r := s.Reader
 	if a.ParentHash != nil || assertion.IsReserved(a.Predicate) || !r.Sees(a.Subject) {
 		return Access{}, nil
+	}
+
+	if s.Staged {
+		unused, err := s.isUnused(a.SourceHash)
+		if err != nil || unused {
+			return Access{First: true}, err
+		}
 	}
 
 	updates, err := r.View.GivesValue(questionOf(a), a.SourceHash, a.Signatures[0].AgentID)
@@ -74,6 +93,24 @@ func (s *SignerCheck) Access(a *assertion.Assertion) (Access, error) {
 		return Access{}, err
 	}
 	return Access{First: true, Refusal: refusal}, nil
+}
+
+// isUnused reports whether a source has no claims. One read then answers for a whole batch of its first edition.
+func (s *SignerCheck) isUnused(source assertion.Hash) (bool, error) {
+	if unused, known := s.unused[source]; known {
+		return unused, nil
+	}
+
+	unused, err := s.Reader.Walk(assertion.Filter{Source: &source, Retracted: true}, 1, func(*assertion.Claim) bool { return false })
+	if err != nil {
+		return false, err
+	}
+
+	if s.unused == nil {
+		s.unused = map[assertion.Hash]bool{}
+	}
+	s.unused[source] = unused
+	return unused, nil
 }
 
 // readSource returns the newest visible claims of each signer for the source of a claim, under all names of its question.
@@ -172,6 +209,10 @@ func (s *SignerCheck) refusal(a *assertion.Assertion, values []voice) (*v1.WhyNo
 		return s.reportKeeper(a, inTheWay)
 	}
 
+	if s.Staged { // its own edition may come to speak for the source
+		return nil, nil
+	}
+
 	ignored, err := s.Reader.RuleIgnoresSigner(a)
 	if err != nil || !ignored || a.Unsets() {
 		return nil, err
@@ -211,15 +252,64 @@ func setOrImported(view query.View, values []voice) (kept []voice, _ error) {
 func (s *SignerCheck) reportKeeper(a *assertion.Assertion, inTheWay []voice) (*v1.WhyNot, error) {
 	why := &v1.WhyNot{Reason: v1.ReasonOtherSigner, Claims: standingClaims(inTheWay)}
 	keeper := why.Claims[0].AgentID
-	amount, err := s.amountOf(signerOnSource{keeper, a.SourceHash})
-	if err != nil {
-		return nil, err
+	why.Detail = fmt.Sprintf("the signing key %.12s has set or imported %s for this source, which another key cannot replace", keeper.String(), valuesOf(why.Claims))
+	why.Fix = adviceOnOtherSigner(why.Claims)
+	if s.Imported { // an importer advises once for all its cells
+		return why, nil
 	}
 
-	why.Detail = fmt.Sprintf("the signing key %.12s has set or imported %s for this source, which another key cannot replace", keeper.String(), valuesOf(why.Claims))
-	why.Fix = adviceOnOtherSigner(why.Claims) + "; only if that key is lost, an administrator can name yours as its successor with " +
-		"stemectl keys signing-keys succeed, after which an edition withdraws whatever its file lacks of your values and of that key's " + amount
-	return why, nil
+	more, err := s.adviceOnKeeper(a, inTheWay[0])
+	why.Fix += more
+	return why, err
+}
+
+// adviceOnKeeper names the ways to get all values of the signer that is in a claim's way.
+func (s *SignerCheck) adviceOnKeeper(a *assertion.Assertion, keeper voice) (string, error) {
+	who := signerOnSource{keeper.agent, a.SourceHash}
+	found, known := s.keepers[who]
+	if !known {
+		var err error
+		found, err = s.readKeeper(who)
+		if err != nil {
+			return "", err
+		}
+	}
+
+	advice := ""
+	if !found.latestImport.IsZero() {
+		advice = "; to update all sources of that key's import, sign with the keys of its keyring, or run stemectl source imports undo " + found.latestImport.Short() +
+			", and repeat that stemectl import with --timestamp now, without --edition, and with your key in STEMEDB_SIGNING_KEY"
+	}
+	return advice + fmt.Sprintf("; only if that key is lost, an administrator can name yours as its successor: stemectl keys signing-keys succeed %.12s %s; "+
+		"your key then speaks for that key's %s", keeper.agent.String(), a.Signatures[0].AgentID, found.amount), nil
+}
+
+// readKeeper reads what a signer has stored for a source, and keeps it for the request's other claims.
+func (s *SignerCheck) readKeeper(who signerOnSource) (found keeperRecords, err error) {
+	const searchedImports = 5
+	page, err := s.Reader.Imports(query.ImportsRequest{Source: &who.source, Limit: searchedImports})
+	if err != nil {
+		return found, err
+	}
+
+	keys := s.Reader.View.Keys()
+	for _, made := range page.Imports {
+		if made.State != v1.ImportUndone && len(made.Sources) > 0 && keys.Voice(made.Sources[0].AgentID) == who.agent {
+			found.latestImport = made.ID
+			break
+		}
+	}
+
+	found.amount, err = s.amountOf(who)
+	if err != nil {
+		return found, err
+	}
+
+	if s.keepers == nil {
+		s.keepers = map[signerOnSource]keeperRecords{}
+	}
+	s.keepers[who] = found
+	return found, nil
 }
 
 // adviceOnOtherSigner is the remedy for claims of another signer that are in the way.
@@ -238,10 +328,6 @@ func adviceOnOtherSigner(claims []v1.StandingClaim) string {
 
 // amountOf says on how many questions a signer has a claim for a source, as in "3 values".
 func (s *SignerCheck) amountOf(who signerOnSource) (string, error) {
-	if amount, known := s.amounts[who]; known {
-		return amount, nil
-	}
-
 	questions := map[assertion.Question]bool{}
 	filter := assertion.Filter{Source: &who.source, Agent: &who.agent, Retracted: true}
 	complete, err := s.Reader.Walk(filter, max(maxCountedClaims-s.counted, 1), func(c *assertion.Claim) bool {
@@ -262,11 +348,6 @@ func (s *SignerCheck) amountOf(who signerOnSource) (string, error) {
 	if !complete {
 		amount += " or more"
 	}
-
-	if s.amounts == nil {
-		s.amounts = map[signerOnSource]string{}
-	}
-	s.amounts[who] = amount
 	return amount, nil
 }
 

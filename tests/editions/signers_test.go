@@ -66,14 +66,11 @@ func TestSignersKeepToWhatIsTheirs(t *testing.T) {
 	})
 	run("undoing-beside-an-edition", func(owner, guest *publisher, size, colour string) {
 		owner.edition(cells{size: "big"}, "2024-01-01")
-		if _, err := guest.run(cells{colour: "red"}, "2024-01-02", nil); !errors.Is(err, importer.ErrOtherSigner) {
-			guest.Errorf("an import beside the edition: %v", err)
+		made := must(guest.run(cells{size: "tiny", colour: "red"}, "2024-01-02", nil))
+		if made.Refused != 1 || made.Created != 1 {
+			guest.Errorf("an import beside the edition: %+v", made)
 		}
 
-		guest.unrecorded = true
-		must(guest.run(cells{colour: "red"}, "2024-01-02", nil))
-		made := importer.Summary{Import: &assertion.Hash{8}}
-		must(guest.record(*made.Import, assertion.ImportAdded, guest.claim(colour)))
 		owner.edition(cells{size: "small"}, "2024-01-03")
 		if err := guest.undo(made); err != nil {
 			guest.Error(err)

@@ -53,10 +53,10 @@ func TestTheNextFileOfASource(t *testing.T) {
 	b.upload(preview, june, "source", "office", "known", "office", "controls_hidden", "on", "keys", keys).
 		shows("Marks for missing", "not used: warden, phone", "except for its patterns that rewrite values")
 
-	// Another browser is stopped.
-	plain := []string{"source", "office", "known", "office", "as_before", "on"}
-	b.upload(preview, june, plain...).shows("no other key can replace").lacks("Sign and import")
-	b.upload(preview+"/prepare", june, plain...).status(http.StatusConflict)
+	// Another browser can make no edition.
+	edition := []string{"source", "office", "known", "office", "as_before", "on", "edition", "on"}
+	b.upload(preview, june, edition...).shows("no other key can replace").lacks("Sign and import", "STEMEDB_SIGNING_KEY")
+	b.upload(preview+"/prepare", june, edition...).status(http.StatusConflict)
 
 	keys = importEdition(t, s, mapping.Mapping{Source: "survey", LookupPaths: []string{"codes.csv"}}, importer.Options{Job: &settings.Job{Name: "lakes", File: "job.yaml"}})
 	b.open(pageOf("survey")).shows("belongs to the job", "lakes", "stemectl load job.yaml").lacks("Upload the next file")

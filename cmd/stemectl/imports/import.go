@@ -38,8 +38,10 @@ then. --yes never adds a new column to that, and never makes an edition without 
 
 The command reads the whole file first and reports how it interprets it. If something is ambiguous,
 it stores nothing, even with --yes, and names the flags that you can choose from. Bad rows and cells
-are written to a file that you can correct and import. Each source signs with its own signing key from
-the keyring. Importing a file again adds nothing.
+are written to a file that you can correct and import. Importing a file again adds nothing.
+
+Each source signs with the key that owns it, from the keyring or from STEMEDB_SIGNING_KEY. A new source
+gets its own key in the keyring, unless that variable is set and the file is no edition.
 
 With --edition the file is a new edition: all that its sources now state. Only what differs is stored,
 and what is gone is retracted. "stemectl source imports" lists imports, and undoes one.
@@ -281,9 +283,6 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	}
 	if errors.Is(err, importer.ErrNoEdition) {
 		return nil, noEdition(err)
-	}
-	if errors.Is(err, importer.ErrOtherSigner) {
-		return nil, shell.Usage(err)
 	}
 	remarks.finish(a.Where())
 	refusals.lackPrefix = f.missingPrefix != ""

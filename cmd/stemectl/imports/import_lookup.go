@@ -65,6 +65,6 @@ func (l *plainLookup) ask(ctx context.Context, question func(context.Context) er
 		return err
 	}
 	l.absent = true
-	fmt.Fprintln(l.notes, "note: the descriptions of the predicates cannot be read, so dates and amounts are shown as they are written")
+	fmt.Fprintln(l.notes, "note: the descriptions of the predicates cannot be read, so the cells are not checked, and are shown as they are written")
 	return nil
 }

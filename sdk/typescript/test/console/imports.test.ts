@@ -165,8 +165,6 @@ test("the next file of a source goes straight to its changes, and another browse
   await colleague.makeKey();
   await uploadNext(colleague);
   await colleague.sees("#edition [role=alert]", "not its key in this browser");
-  await colleague.page.getByLabel("Replace the previous edition").uncheck();
-  await colleague.sees("#other-signer", "no other key can replace");
   assert.equal(await colleague.count("[data-import-start]"), 0);
 
   await uploadNext(visitor);
