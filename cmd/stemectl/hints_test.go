@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -24,6 +25,37 @@ func TestHintsNameCommandsAsTheHelpShowsThem(t *testing.T) {
 	if !outdated.MatchString("run stemectl doctor") || outdated.MatchString("run stemectl cluster doctor") {
 		t.Fatalf("the pattern %s does not tell short names from whole ones", outdated)
 	}
+	eachHint(t, func(place, line string) {
+		if found := outdated.FindStringSubmatch(line); found != nil {
+			t.Errorf("%s names `stemectl %s`; name it as the help shows it", place, found[1])
+		}
+	})
+}
+
+// TestHintsGiveCommandsTheirArguments looks for advice to run a command that lacks the argument which it needs.
+func TestHintsGiveCommandsTheirArguments(t *testing.T) {
+	var needing []string
+	for _, cmd := range cli.Tree(rootCommand()) {
+		if words := strings.Fields(cmd.Use); len(words) > 1 && !strings.HasPrefix(words[1], "[") {
+			needing = append(needing, cmd.CommandPath())
+		}
+	}
+	commands := `(` + strings.Join(needing, "|") + `)`
+	bare := regexp.MustCompile(`(run:?|with:) ` + commands + `( --|"[,)}]|"$)`)
+	if !bare.MatchString(`"run: stemectl names predicate set --many"`) || bare.MatchString(`"run: stemectl names predicate set " + name`) {
+		t.Fatalf("the pattern %s does not tell whether a command has its argument", bare)
+	}
+
+	eachHint(t, func(place, line string) {
+		if found := bare.FindStringSubmatch(line); found != nil {
+			t.Errorf("%s advises `%s` without its argument", place, found[2])
+		}
+	})
+}
+
+// eachHint visits the lines of the product's source that name a command of stemectl.
+func eachHint(t *testing.T, visit func(place, line string)) {
+	t.Helper()
 	const frozenProof = "../../frontend/prooffile/v1.html" // proofs that were handed out are compared with it
 	err := filepath.WalkDir("../..", func(path string, entry fs.DirEntry, err error) error {
 		switch {
@@ -41,8 +73,8 @@ func TestHintsNameCommandsAsTheHelpShowsThem(t *testing.T) {
 			return err
 		}
 		for i, line := range strings.Split(string(source), "\n") {
-			if found := outdated.FindStringSubmatch(line); found != nil {
-				t.Errorf("%s:%d names `stemectl %s`; name it as the help shows it", path, i+1, found[1])
+			if strings.Contains(line, "stemectl ") {
+				visit(fmt.Sprintf("%s:%d", path, i+1), line)
 			}
 		}
 		return nil

@@ -50,7 +50,7 @@ func runScripts(t *testing.T, dir string) {
 	testscript.Run(t, testscript.Params{
 		Dir: dir,
 		// hashof NAME sets the variable NAME to the hash in the last output.
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf, "shortof": shortOf, "doctor": doctorPasses},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf, "shortof": shortOf, "doctor": doctorPasses, "follow": follow},
 		Setup: func(env *testscript.Env) error {
 			// What is computed of a script's claims would be an entry at any time.
 			cluster, err := localcluster.TemporaryOf(context.Background(), server, "", 1, map[string]string{"auth-enabled": "false", "trust-interval": "1h", "truth-interval": "1h"})
@@ -76,6 +76,19 @@ func doctorPasses(ts *testscript.TestScript, _ bool, _ []string) {
 	if err := ts.Exec("stemectl", "doctor"); err != nil && !disk.OnlySpaceFails(ts.ReadFile("stdout")) {
 		ts.Fatalf("stemectl doctor: %v", err)
 	}
+}
+
+// follow runs, in a shell, the command that the last output advises and that begins with some words.
+func follow(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 1 {
+		ts.Fatalf("usage: follow WORDS")
+	}
+
+	advice := regexp.MustCompile(`stemectl ` + args[0] + `[^;,("\n]*`).FindString(ts.ReadFile("stderr") + ts.ReadFile("stdout"))
+	if advice == "" {
+		ts.Fatalf("the output advises no stemectl %s", args[0])
+	}
+	ts.Check(ts.Exec("sh", "-c", advice))
 }
 
 // shortOf sets a variable to the short form of a hash in the last output.

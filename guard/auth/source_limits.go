@@ -87,7 +87,7 @@ func (l *SourceLimits) RefuseCitation(what, source string) error {
 	if l.key.SourcePrefixes {
 		fix = "give the source by its name, since a hash alone matches no prefix; " + fix
 	} else if strings.Contains(l.sourcesText(), `*"`) {
-		fix = "the * is literal in this key; to make it a prefix, an administrator sets the list again with stemectl keys update --source"
+		fix = "the * is literal in this key; to make it a prefix, an administrator sets the list again with stemectl keys update KEY --source 'PREFIX*'"
 	}
 	return fault.OutOfScope(FieldSource, fmt.Sprintf("%s may cite only %s, and %s cites %s", l.holder(), l.sourcesText(), what, source), fix)
 }

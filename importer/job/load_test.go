@@ -233,5 +233,5 @@ func TestAReportWarnsOfSourcesThatAreMissingOrRetracted(t *testing.T) {
 	s.equal("at first", s.load(text).Warnings, []string{missing})
 	s.done(s.admin.SetSourceStatus(t.Context(), &assertion.SourceStatus{Source: client.SourceHash("survey"), Retracted: true, Reason: "made up"}))
 	s.equal("after a retraction", s.loadAgain(text).Warnings,
-		[]string{missing, `the source "survey" is retracted, so its claims count for nothing; stemectl source reinstate brings them back`})
+		[]string{missing, `the source "survey" is retracted, so its claims count for nothing; to bring them back, run: stemectl source reinstate survey --reason TEXT`})
 }

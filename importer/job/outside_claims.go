@@ -48,8 +48,8 @@ func (l *load) checkClaimsOn(ctx context.Context, predicate string) error {
 		if affected && !pruned && !l.transaction.Compared(claim.SourceHash) && differs(claim.Object) {
 			return fmt.Errorf("the job would change %s from %s to %s, so claims from outside the job would read differently, such as %s for %s: "+
 				`keep that type and unit under "predicates", give the job's column another name with "fields", `+
-				"or, if the change is right for all claims, first clear the type with stemectl names predicate set --type ''",
-				table.Name(predicate), typeAndUnit(before), typeAndUnit(after), table.Quote(display.Value(claim.Object)), table.Quote(claim.Subject))
+				"or, if the change is right for all claims, first clear the type with stemectl names predicate set %s --type ''",
+				table.Name(predicate), typeAndUnit(before), typeAndUnit(after), table.Quote(display.Value(claim.Object)), table.Quote(claim.Subject), table.ShellWord(before.Name))
 		}
 	}
 	return nil

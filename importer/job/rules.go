@@ -85,7 +85,8 @@ func (l *load) checkRetracted(ctx context.Context) error {
 			return fmt.Errorf("look for the source %s: %w", table.Quote(name), err)
 		}
 		if err == nil && source.Status == v1.SourceRetracted {
-			l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("the source %s is retracted, so its claims count for nothing; stemectl source reinstate brings them back", table.Quote(name)))
+			l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("the source %s is retracted, so its claims count for nothing; to bring them back, run: stemectl source reinstate %s --reason TEXT",
+				table.Quote(name), table.ShellWord(name)))
 		}
 	}
 	return nil

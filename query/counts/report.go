@@ -26,7 +26,7 @@ func whyHidden(c *claim) *v1.WhyNot {
 			Fix: "state the value with a later timestamp, or restore the claim: stemectl retract --undo " + c.Hash.Short()}
 	case c.SourceRetracted:
 		return &v1.WhyNot{Reason: v1.ReasonSourceRetracted, Detail: "the claim's source is retracted",
-			Fix: "cite another source, or have this one reinstated with stemectl source reinstate"}
+			Fix: "cite another source, or have this one reinstated: stemectl source reinstate " + c.SourceHash.String() + " --reason TEXT"}
 	case c.Void:
 		return &v1.WhyNot{Reason: v1.ReasonHidden, Detail: "the claim's signing key is revoked", Fix: "sign it with another key"}
 	case !c.Stage.Visible():

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/internal/text/spelling"
 	"github.com/stemedb/stemedb/query"
 )
@@ -61,7 +62,7 @@ func refuseMisspelt(r query.Reader, c clause) error {
 			}
 			if meant {
 				return fault.Invalid("where", fmt.Sprintf("the predicate %.80q has neither claims nor a schema, but %.80q is in use", reading.Predicate, name),
-					"correct the spelling or, if it is right, describe the predicate first with: stemectl names predicate set")
+					"correct the spelling or, if it is right, describe the predicate first with: "+cli.PredicateCommand(reading.Predicate, "--description TEXT"))
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/pass"
@@ -86,7 +87,7 @@ func (s *Selection) Test(subject string, resolve func(predicate string) (Tested,
 			m.Untested = true
 		case date != "":
 			refusal = fault.Invalid("where", fmt.Sprintf("%.80q cannot be tested on %.80q of %.80q, which does not say whether its day or its month comes first", c.clause, date, subject),
-				fmt.Sprintf("state the order in the schema of %.80q with: stemectl names predicate set --type date --date-order dmy (or mdy)", c.Predicate))
+				"state the order in the schema with: "+cli.PredicateCommand(c.Predicate, "--type date --date-order dmy")+" (or mdy)")
 		case c.metBy(held) != c.negated:
 		case !c.negated && c.metBy(q.lost):
 			m.outweighed = append(m.outweighed, c)

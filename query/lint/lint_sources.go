@@ -52,7 +52,7 @@ func (l linter) checkSources(chunk string) (findings []v1.LintFinding, next stri
 		if len(forms) > 1 && slices.Index(forms, name) == 0 {
 			findings = append(findings, v1.LintFinding{Kind: v1.LintNearSources, Names: forms,
 				Message: query.QuoteAll(forms) + " are one DOI, but count as separate sources",
-				Fix:     "state the claims under the first form, and retract the others with stemectl source retract"})
+				Fix:     "state the claims under the first form, and retract the others with stemectl source retract SOURCE --reason TEXT"})
 		}
 	}
 	if len(hashes) == lintChunk {

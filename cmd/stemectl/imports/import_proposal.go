@@ -233,7 +233,7 @@ func (f *importFlags) openForProposal(cmd *cobra.Command, file *table.File) (*ta
 			return nil, err
 		}
 		if path == "sources" {
-			fmt.Fprintln(cmd.ErrOrStderr(), "note: if this is a job file, run stemectl load")
+			fmt.Fprintln(cmd.ErrOrStderr(), "note: if this is a job file, run stemectl load FILE")
 		}
 		if path != "" {
 			if err := cmd.Flags().Set("rows", path); err != nil {
