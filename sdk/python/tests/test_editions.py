@@ -91,7 +91,7 @@ def test_refusals_raise(db: Client, name: str) -> None:
 
 def test_an_ambiguous_frame_stores_nothing(db: Client, name: str) -> None:
     frame = pd.DataFrame({"subject": [name, name], "depth": [4, 5]})
-    with pytest.raises(StemeDBError, match="keep_last: true"):
+    with pytest.raises(StemeDBError, match='"keep_last": True'):
         db.import_dataframe(frame, name)
     assert stored(db, name) == {}
 

@@ -3,7 +3,6 @@
 import json
 import math
 import os
-import re
 import ssl
 import subprocess
 import tempfile
@@ -15,6 +14,7 @@ from decimal import Decimal
 from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, Any, TypedDict
 
+from ._advice import SWITCHES, in_python_terms
 from ._local import find_program
 from ._normalize import zoned
 from ._scalars import content, narrow_cells, printed, widened
@@ -25,8 +25,6 @@ if TYPE_CHECKING:
     import pandas as pd
 
 _REFUSED, _QUARANTINED = 6, 8  # exit codes of an import that went through
-_SWITCHES = ("dry_run", "allow_removals", "allow_earlier", "take_over", "adopt", "prune")
-_SWITCH_FLAGS = re.compile(f"--({'|'.join(_SWITCHES).replace('_', '-')})")
 
 
 class EditionOptions(TypedDict, total=False):
@@ -42,6 +40,7 @@ class EditionOptions(TypedDict, total=False):
     dry_run: bool
     allow_removals: bool
     allow_earlier: bool
+    ignore_quota: bool
     take_over: bool
     adopt: bool
     prune: bool
@@ -65,7 +64,7 @@ def import_dataframe(
             note_time(cell, mapping[key])
 
     command = [find_program("stemectl", "import_dataframe"), "import", "--edition", "-o", "json"]
-    command += [f"--{name.replace('_', '-')}" for name in _SWITCHES if options.get(name)]
+    command += [f"--{name.replace('_', '-')}" for name in SWITCHES if options.get(name)]
     if "keyring" in options:
         command.append(f"--keyring={Path(options['keyring']).expanduser()}")
     with tempfile.TemporaryDirectory(prefix="stemedb-") as folder:
@@ -92,6 +91,8 @@ def import_dataframe(
         report: dict[str, Any] = json.loads(ended.stdout)
         report.pop("refused_file", None)
         report["refusals"] = _refusals(refused, frame)
+    for key in report.keys() & {"understood", "notes"}:
+        report[key] = [in_python_terms(line) for line in report[key]]
     _warn(report)
     if report["refused"]:
         raise _refused(report)
@@ -222,8 +223,9 @@ def _other(cell: Any) -> Any:
 
 def _failure(ended: subprocess.CompletedProcess[str]) -> StemeDBError:
     problem = ("\n" + ended.stderr).rpartition("\nstemectl: ")[2].strip()
-    problem = _SWITCH_FLAGS.sub(lambda flag: f"{flag[1].replace('-', '_')}=True", problem)
-    return StemeDBError(problem or f"stemectl ended with status {ended.returncode}")
+    return StemeDBError(
+        in_python_terms(problem) or f"stemectl ended with status {ended.returncode}"
+    )
 
 
 def _refusals(path: Path, frame: pd.DataFrame) -> list[dict[str, Any]]:
@@ -232,7 +234,7 @@ def _refusals(path: Path, frame: pd.DataFrame) -> list[dict[str, Any]]:
         {
             "row": frame.index[each["refused_line"] - 1],
             "column": each["refused_column"],
-            "reason": each["refused_reason"],
+            "reason": in_python_terms(each["refused_reason"]),
         }
         for each in map(json.loads, lines)
     ]
@@ -241,9 +243,10 @@ def _refusals(path: Path, frame: pd.DataFrame) -> list[dict[str, Any]]:
 def _refused(report: dict[str, Any]) -> RefusedRowsError:
     first = [f"; row {r['row']}, {r['column']}: {r['reason']}" for r in report["refusals"][:3]]
     outcome = "this was a dry run" if report.get("dry_run") else "the rest is stored"
+    notes = "".join(f"\nnote: {note}" for note in report.get("notes", [])[:3])
     return RefusedRowsError(
         f"rows and cells that are refused: {report['refused']}{''.join(first)}; {outcome}. "
-        "Correct them, or catch RefusedRowsError and read its report",
+        f"Correct them, or catch RefusedRowsError and read its report{notes}",
         report,
     )
 
