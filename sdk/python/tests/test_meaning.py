@@ -8,6 +8,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 
 import httpx2
@@ -17,7 +18,7 @@ from huggingface_hub import hf_hub_download
 from fake_node import Answer, FakeNodes
 from nodes import ROOT, STEMEDB, cluster, wait_for
 from stemedb import FolderWarning, Memory, StemeDBError
-from stemedb._model_process import DEFAULT_MODEL, running_model
+from stemedb._model_process import DEFAULT_MODEL, DEFAULT_REVISION, running_model
 
 PERSONAL = ROOT / "tests/bench/recallbench/personal"
 NURSE, JOB = "I work as a nurse.", "What is my job?"
@@ -83,8 +84,9 @@ def test_the_model_joins_a_running_node_and_stays_for_its_other_users(folder: Pa
 def test_a_model_that_has_ended_is_reported_and_replaced(folder: Path, tmp_path: Path) -> None:
     model = tmp_path / "model"
     model.mkdir()
-    (model / "tokenizer.json").symlink_to(hf_hub_download(DEFAULT_MODEL, "tokenizer.json"))
-    (model / "model.onnx").symlink_to(hf_hub_download(DEFAULT_MODEL, "onnx/model_quantized.onnx"))
+    download = partial(hf_hub_download, DEFAULT_MODEL, revision=DEFAULT_REVISION)
+    (model / "tokenizer.json").symlink_to(download("tokenizer.json"))
+    (model / "model.onnx").symlink_to(download("onnx/model_quantized.onnx"))
     with Memory(path=folder) as plain:
         plain.remember_text(NURSE)
         with command(f"--data-dir={folder}", f"--model={model}"):
@@ -144,3 +146,20 @@ def test_a_download_may_have_a_timeout_of_years(
     assert [request.path for request in fake.requests] == [
         "/some/model/resolve/main/tokenizer.json"
     ] * 2
+
+
+def test_the_default_model_works_offline_after_its_repository_has_changed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    repository = tmp_path / f"models--{DEFAULT_MODEL.replace('/', '--')}"
+    for name in "tokenizer.json", "onnx/model_quantized.onnx":
+        link = repository / "snapshots" / DEFAULT_REVISION / name
+        link.parent.mkdir(parents=True, exist_ok=True)
+        link.symlink_to(hf_hub_download(DEFAULT_MODEL, name, revision=DEFAULT_REVISION))
+    (repository / "refs").mkdir()
+    (repository / "refs/main").write_text("b" * 40)
+
+    monkeypatch.setenv("HF_HUB_CACHE", str(tmp_path))
+    monkeypatch.setenv("HF_HUB_OFFLINE", "1")
+    with command("--port=0") as url:
+        assert httpx2.post(url, json={"input": NURSE}).is_success

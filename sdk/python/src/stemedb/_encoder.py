@@ -13,6 +13,8 @@ from huggingface_hub import constants, hf_hub_download
 from huggingface_hub.errors import LocalEntryNotFoundError, RemoteEntryNotFoundError
 from tokenizers import Tokenizer, Truncation
 
+from ._model_process import DEFAULT_MODEL, DEFAULT_REVISION
+
 _WEIGHTS = ("onnx/model_quantized.onnx", "onnx/model.onnx", "model.onnx")  # the smallest first
 _MOST_TOKENS = 512
 
@@ -55,10 +57,11 @@ def _find(model: str, *names: str) -> str:
             if Path(model, name).is_file():
                 return str(Path(model, name))
     else:
+        revision = DEFAULT_REVISION if model == DEFAULT_MODEL else None
         for name in names:
             with suppress(LocalEntryNotFoundError):
-                return hf_hub_download(model, name, local_files_only=True)
+                return hf_hub_download(model, name, revision=revision, local_files_only=True)
         for name in names:
             with suppress(RemoteEntryNotFoundError):
-                return hf_hub_download(model, name)
+                return hf_hub_download(model, name, revision=revision)
     raise FileNotFoundError(f"it has no file {' or '.join(names)}")

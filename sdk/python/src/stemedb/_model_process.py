@@ -13,6 +13,8 @@ from pathlib import Path
 from .errors import FolderWarning, StemeDBError
 
 DEFAULT_MODEL = "Xenova/all-MiniLM-L6-v2"
+# With a commit, the weights stay the same, and the downloaded files are found offline.
+DEFAULT_REVISION = "751bff37182d3f1213fa05d7196b954e230abad9"
 READY = "The model is ready at"
 
 
