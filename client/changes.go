@@ -7,6 +7,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // Changes returns one page of the questions that have changed after a time, in unix seconds.
@@ -35,7 +36,7 @@ type DiffState struct {
 // time is ahead of the clock. The later state can have an Index only if the earlier one has.
 func (c *Client) DiffStates(ctx context.Context, q Query, from, to DiffState) (*v1.DiffResponse, error) {
 	v := c.diffValues(q, from.At)
-	v.Set("to", strconv.FormatUint(to.At, 10))
+	v.Set("to", unixtime.Parameter(to.At))
 	for name, index := range map[string]uint64{"from_index": from.Index, "to_index": to.Index} {
 		if index != 0 {
 			v.Set(name, strconv.FormatUint(index, 10))
@@ -63,7 +64,7 @@ func (c *Client) TimelineSince(ctx context.Context, q Query, since uint64) (*v1.
 
 func (c *Client) diffValues(q Query, from uint64) url.Values {
 	v := c.values(q)
-	v.Set("from", strconv.FormatUint(from, 10))
+	v.Set("from", unixtime.Parameter(from))
 	if q.OnlyChanged {
 		v.Set("changed", "true")
 	}
@@ -74,7 +75,7 @@ func (c *Client) diffValues(q Query, from uint64) url.Values {
 // Feed and Watch continue from its Next.
 func (c *Client) FeedSince(ctx context.Context, since uint64, limit int, want Consistency) (*v1.FeedResponse, error) {
 	v := c.values(Query{Limit: limit, Consistency: want})
-	v.Set("since", strconv.FormatUint(since, 10))
+	v.Set("since", unixtime.Parameter(since))
 	return get[v1.FeedResponse](ctx, c, "/v1/feed", v)
 }
 

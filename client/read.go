@@ -13,6 +13,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // Consistency is how fresh a read must be. The zero value is linearizable.
@@ -131,7 +132,7 @@ func (c *Client) values(q Query) url.Values {
 	}
 	for name, at := range map[string]*uint64{"as_of": q.AsOf, "known_at": q.KnownAt} {
 		if at != nil {
-			set(name, strconv.FormatUint(*at, 10))
+			set(name, unixtime.Parameter(*at))
 		}
 	}
 	if q.NoImported {
@@ -332,7 +333,7 @@ func (c *Client) Trace(ctx context.Context, h assertion.Hash, depth int, q Query
 // along the axis known_at or, if asOf, as_of.
 func (c *Client) Diff(ctx context.Context, q Query, from, to uint64, asOf bool) (*v1.DiffResponse, error) {
 	v := c.diffValues(q, from)
-	v.Set("to", strconv.FormatUint(to, 10))
+	v.Set("to", unixtime.Parameter(to))
 	if asOf {
 		v.Set("axis", "as_of")
 	}

@@ -8,6 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // maxTextInURL is up to how many bytes of text a search is sent as a GET.
@@ -57,7 +58,7 @@ func (c *Client) Search(ctx context.Context, s Search) (*v1.SearchResponse, erro
 	})
 	for name, at := range map[string]*uint64{"since": s.Since, "until": s.Until} {
 		if at != nil {
-			params.Set(name, strconv.FormatUint(*at, 10))
+			params.Set(name, unixtime.Parameter(*at))
 		}
 	}
 	switch {

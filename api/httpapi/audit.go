@@ -28,7 +28,7 @@ func auditQueriesRoute() route {
 			{in: inQuery, name: "subject", schema: text, description: "Only reads of this subject under any of its names, or of those with this prefix if it ends in `*`. Reads that may have included it have `may_cover`."},
 			{in: inQuery, name: "by", schema: text, description: "Only reads of the API key with this id or name, or of the person with this id."},
 			{in: inQuery, name: "agent_id", schema: hashSchema, description: "Reads of this agent."},
-			{in: inQuery, name: "since", schema: text, description: "Only reads from this time on: Unix seconds, RFC 3339, or a date or a month in UTC."},
+			{in: inQuery, name: "since", schema: text, description: "Only reads from this time on: Unix seconds after `@`, RFC 3339, or a date, a month or a year in UTC."},
 			{in: inQuery, name: "until", schema: text, description: "Only reads up to this time. " + endForms},
 			{in: inQuery, name: "all_nodes", schema: `{"type":"boolean"}`, description: "Searches the logs of all members, and not only that of this node. That is the default with `subject` or `by`."},
 		}, listParams(), []paramDoc{cursorParam()}),

@@ -156,14 +156,14 @@ func (q *queryString) decayTime(now uint64) uint64 {
 }
 
 // endForms describes what queryString.end reads.
-const endForms = "Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner."
+const endForms = "Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner."
 
 // pastParams choose a past state.
 func pastParams() []paramDoc {
 	return []paramDoc{
 		{in: inQuery, name: "as_of", schema: `{"type":"string"}`,
 			description: "Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. " +
-				"A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one."},
+				"A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one."},
 		{in: inQuery, name: "known_at", schema: `{"type":"string"}`,
 			description: "The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. " + endForms},
 	}

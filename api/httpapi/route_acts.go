@@ -31,7 +31,7 @@ func actsRoute() route {
 			{in: inQuery, name: "by", schema: text, example: "root", description: "Only events of the API key, person or node with this id or name."},
 			{in: inQuery, name: "kind", schema: `{"type":"string","enum":` + string(topics) + `}`, example: assertion.ActAPIKey, description: "Only events of this kind."},
 			{in: inQuery, name: "subject", schema: text, description: "Only events on this subject, predicate, API key, hash or node, or on those with this prefix if it ends in `*`."},
-			{in: inQuery, name: "since", schema: text, description: "Only events from this time on: Unix seconds, RFC 3339, or a date or a month in UTC."},
+			{in: inQuery, name: "since", schema: text, description: "Only events from this time on: Unix seconds after `@`, RFC 3339, or a date, a month or a year in UTC."},
 			{in: inQuery, name: "until", schema: text, description: "Only events up to this time. " + endForms},
 			cursorParam(),
 		}, listParams(), consistencyParams()),

@@ -89,7 +89,7 @@ func decisionHistoryRoute() route {
 		id: "decisionHistory", tag: tagKnowledge, summary: "Who decided what: every decision and reopening, newest first",
 		params: slices.Concat(disputeParams()[:2], []paramDoc{
 			{in: inQuery, name: "by", schema: `{"type":"string"}`, description: "A part of `by` or `authority`, in any letter case."},
-			{in: inQuery, name: "since", schema: `{"type":"string"}`, description: "Only those stored from then on: Unix seconds, RFC 3339, a date or a month."},
+			{in: inQuery, name: "since", schema: `{"type":"string"}`, description: "Only those stored from then on: Unix seconds after `@`, RFC 3339, a date, a month or a year."},
 			{in: inQuery, name: "until", schema: `{"type":"string"}`, description: "Only those stored by then. " + endForms},
 			{in: inQuery, name: "log_index", schema: `{"type":"integer","minimum":1,"maximum":9007199254740991}`, description: "Only those of this log entry."},
 			{in: inQuery, name: "grouped", schema: `{"type":"boolean","default":false}`, example: "false", description: "Lists only one of the decisions that were made together."},

@@ -36,7 +36,7 @@ func parseFeed(c *call) changes.FeedRequest {
 
 func sinceParam() paramDoc {
 	return paramDoc{in: inQuery, name: "since", schema: `{"type":"string"}`,
-		description: "Unix seconds, RFC 3339, a date or a month: starts with what was committed at or after then. Instead of `after`."}
+		description: "Unix seconds after `@`, RFC 3339, a date, a month or a year: starts with what was committed at or after then. Instead of `after`."}
 }
 
 // since reads the time at which a feed starts, nil if none is given.
@@ -69,7 +69,7 @@ func diffRoute() route {
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Exact, or a prefix with `*`; by default all."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default all."},
-			{in: inQuery, name: "from", schema: `{"type":"string"}`, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date or a month, which means its start in UTC. It is required, unless `import` or `steps` is given."},
+			{in: inQuery, name: "from", schema: `{"type":"string"}`, example: "2026-01-01T00:00:00Z", description: "Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its start in UTC. It is required, unless `import` or `steps` is given."},
 			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: endForms + " With `axis=as_of`, a later day is kept. By default now."},
 			{in: inQuery, name: "from_index", schema: logIndexSchema,
 				description: "A log index that chooses the earlier state, along known_at. `from` then only says at what time its answers are read."},

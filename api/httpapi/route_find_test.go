@@ -46,7 +46,7 @@ var findCases = map[string]string{
 	"where=dc:source:https://a.example/?x=1":                   "[Orlistat]",
 	"where=nausea_rate>40&source_class=Regulatory":             "[Semaglutide]",
 	"where=treats:obesity&include=retracted&subject=H":         "[HiddenBySource]",
-	"where=treats:obesity&as_of=1000":                          "[]",
+	"where=treats:obesity&as_of=@1000":                         "[]",
 	"sort=dose&limit=1":                                        "[Semaglutide:oral]",
 	"sort=dose&limit=1&cursor=1":                               "[Orlistat]",
 }

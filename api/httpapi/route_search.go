@@ -90,8 +90,8 @@ func searchParams() []paramDoc {
 			description: "What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. " +
 				"recall is value for a memory: repeats of a passage fold into the newest, the assistant's passages come last, and a passage that names " +
 				"an outdated value is marked. context gives lines for a prompt instead of hits, and takes no predicate, status or cursor."},
-		{in: inQuery, name: "since", schema: text, description: "Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or later."},
-		{in: inQuery, name: "until", schema: text, description: "Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or earlier."},
+		{in: inQuery, name: "since", schema: text, description: "Unix seconds after `@`, RFC 3339, a date, a month or a year: questions with a claim stored then or later."},
+		{in: inQuery, name: "until", schema: text, description: "Unix seconds after `@`, RFC 3339, a date, a month or a year: questions with a claim stored then or earlier."},
 		{in: inQuery, name: "time", schema: `{"type":"string","enum":["stored","stated"],"default":"stored"}`,
 			description: "What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message."},
 		{in: inQuery, name: "agent_name", schema: nameSchema, description: "Questions with a claim by any agent that has this name; instead of `agent_id`."},

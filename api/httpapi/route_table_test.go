@@ -83,7 +83,7 @@ func TestTableSelectsAsFindDoes(t *testing.T) {
 		"show=dose":                      "[Orlistat Semaglutide:oral] 2 ",
 		"subject=Semaglutide&exact=true": "[Semaglutide] 1 ",
 		"subject=Oz&aliases=false":       "[Ozempic] 1 ",
-		"as_of=1000":                     "[] 0 ",
+		"as_of=@1000":                    "[] 0 ",
 	} {
 		got := tableOf(f, query)
 		prints(t, query, fmt.Sprintf("%v %d %s", got.subjects, got.Total, got.NextCursor), want)

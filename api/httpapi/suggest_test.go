@@ -28,7 +28,7 @@ func TestDidYouMean(t *testing.T) {
 
 		"skeptic?subject=Metformin&predicate=price":                  "[]",
 		"skeptic?subject=Metformin&predicate=price&source=elsewhere": "[]",
-		"query?subject=metformin&as_of=1000":                         "[]",
+		"query?subject=metformin&as_of=@1000":                        "[]",
 		"subjects/cheap":                                             "[]",
 		"query?subject=Xylophone":                                    "[]",
 		"query?subject=Hidden":                                       "[]",

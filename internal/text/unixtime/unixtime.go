@@ -13,7 +13,7 @@ import (
 const Forms = `2024, 2024-06, 2024-06-30, yesterday, "3 days ago", 8h, RFC 3339 or unix seconds`
 
 // ParameterForms lists what ParseParameter reads.
-const ParameterForms = "unix seconds, a month (2026-01), a date (2026-01-31), or RFC 3339 as in 2026-01-31T00:00:00Z"
+const ParameterForms = "unix seconds (@1769817600), a year, a month (2026-01), a date (2026-01-31), or RFC 3339 as in 2026-01-31T00:00:00Z"
 
 // ErrUnknownForm refuses a text that does not resemble a time.
 var ErrUnknownForm = errors.New("is no time")
@@ -26,9 +26,13 @@ func Parse(text string, now time.Time) (Span, error) {
 	return s, err
 }
 
-// ParseParameter reads a time that a program has sent. Any number is unix seconds, and no time is relative.
+// ParseParameter reads a time that a program has sent. Digits are a year or a day where Parse takes them for one, and
+// any other number is unix seconds. No time is relative.
 func ParseParameter(text string, now time.Time) (Span, error) {
-	s, ok := seconds(strings.TrimPrefix(text, "@"))
+	s, ok := yearOrDay(text)
+	if !ok {
+		s, ok = seconds(strings.TrimPrefix(text, "@"))
+	}
 	if !ok {
 		s, ok = written(text, standardLayouts)
 	}
@@ -38,6 +42,9 @@ func ParseParameter(text string, now time.Time) (Span, error) {
 	s.text, s.now = text, now
 	return s, nil
 }
+
+// Parameter writes unix seconds so that ParseParameter cannot take them for a year or a day.
+func Parameter(seconds uint64) string { return "@" + strconv.FormatUint(seconds, 10) }
 
 var (
 	onlyDigits = regexp.MustCompile(`^\d+$`)
@@ -75,12 +82,28 @@ func seconds(digits string) (Span, bool) {
 	return Span{first: int64(n)}, err == nil
 }
 
+// yearOrDay reads four digits as a year, and eight as a day of the last or this century.
+func yearOrDay(digits string) (Span, bool) {
+	if s, ok := written(digits, []layout{{"2006", year}}); ok {
+		return s, true
+	}
+	return compact(digits, layout{"20060102", day})
+}
+
+// compact reads digits that begin with a year of the last or this century.
+func compact(digits string, layouts ...layout) (Span, bool) {
+	if !strings.HasPrefix(digits, "19") && !strings.HasPrefix(digits, "20") {
+		return Span{}, false
+	}
+	return written(digits, layouts)
+}
+
 // number reads digits, which may be a year, a date without hyphens or unix seconds.
 func number(digits string) (Span, error) {
-	if s, ok := written(digits, []layout{{"2006", year}}); ok {
+	if s, ok := yearOrDay(digits); ok {
 		return s, nil
 	}
-	if s, ok := written(digits, compactLayouts); ok && (digits[:2] == "19" || digits[:2] == "20") {
+	if s, ok := compact(digits, layout{"200601021504", clockTime}, layout{"20060102150405", clockTime}); ok {
 		return s, nil
 	}
 	// As seconds, these would lie in the early 1970s. A round number such as 86400 is no date.
@@ -125,7 +148,6 @@ type layout struct {
 
 var (
 	standardLayouts = []layout{{time.RFC3339, moment}, {time.DateOnly, day}, {"2006-01", month}}
-	compactLayouts  = []layout{{"20060102", day}, {"200601021504", clockTime}, {"20060102150405", clockTime}}
 	otherLayouts    = []layout{
 		{"2006-01-02 15:04:05Z07:00", moment}, {"2006-01-02T15:04Z07:00", moment}, {"2006-01-02T15:04:05Z0700", moment},
 		{"2006-01-02 15:04:05 -0700", moment}, {"2006-01-02 15:04:05 UTC", moment}, {"2006-01-02 15:04 UTC", moment},

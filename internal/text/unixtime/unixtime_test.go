@@ -102,9 +102,10 @@ func TestOnlyAStartMayLieBefore1970(t *testing.T) {
 	}
 }
 
-func TestAParameterTakesEveryNumberAsSeconds(t *testing.T) {
+func TestAParameterIsAYearADayOrSeconds(t *testing.T) {
 	for text, want := range map[string]string{
-		"2024": "1970-01-01T00:33:44Z", "20201208": "1970-08-22T19:26:48Z", "@60": "1970-01-01T00:01:00Z",
+		"2024": "2024", "20201208": "2020-12-08", "20201308": "1970-08-22T19:28:28Z", "1607437800": "2020-12-08T14:30:00Z", "0": "1970-01-01T00:00:00Z",
+		Parameter(2024): "1970-01-01T00:33:44Z", Parameter(20201208): "1970-08-22T19:26:48Z", "@60": "1970-01-01T00:01:00Z",
 		"2024-06": "2024-06", "2024-06-30": "2024-06-30", "2011-12-01T01:00:00+01:00": "2011-12-01T00:00:00Z",
 		"yesterday": "", "3d": "", "": "", "-1": "", "9223372036854775808": "",
 	} {
@@ -149,7 +150,7 @@ func TestACapitalMIsNeitherMinutesNorMonths(t *testing.T) {
 }
 
 func TestResolvePeriod(t *testing.T) {
-	for _, tc := range [][4]string{{"", "", "", ""}, {"2024", "2024", "1704067200", "1735689599"}, {"100", "2026", "100", ""}} {
+	for _, tc := range [][4]string{{"", "", "", ""}, {"2024", "2024", "@1704067200", "@1735689599"}, {"100", "2026", "@100", ""}} {
 		if start, end, err := ResolvePeriod(tc[0], tc[1], now); err != nil || start != tc[2] || end != tc[3] {
 			t.Errorf("%q to %q is %q to %q (%v)", tc[0], tc[1], start, end, err)
 		}

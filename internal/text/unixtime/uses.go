@@ -2,7 +2,6 @@ package unixtime
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -46,7 +45,7 @@ func ResolvePeriod(since, until string, now time.Time) (start, end string, _ err
 		if err != nil {
 			return "", "", fmt.Errorf("since: %w", err)
 		}
-		start = strconv.FormatUint(s.Start(), 10)
+		start = Parameter(s.Start())
 	}
 	if until == "" {
 		return start, "", nil
@@ -60,7 +59,7 @@ func ResolvePeriod(since, until string, now time.Time) (start, end string, _ err
 		return "", "", fmt.Errorf("until: %w", err)
 	}
 	if !present {
-		end = strconv.FormatUint(last, 10)
+		end = Parameter(last)
 	}
 	return start, end, nil
 }

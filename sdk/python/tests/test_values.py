@@ -202,18 +202,25 @@ def set_zone() -> Iterator[Callable[[str], None]]:
 
 TIME_USES: dict[str, Callable[[Client, Key, str, Any], object]] = {
     "value": lambda db, key, s, t: db.writer(s, key=key).set(s, "due", t, timestamp=5)["hash"],
-    "period": lambda db, key, s, t: db.writer(s, key=key).set(s, "p", 1, valid_from=t)["counts"],
-    "claim's period": lambda db, key, s, t: Claim(s, "p", 1, s, valid_until=t).value,
-    "query": lambda db, key, s, t: db.answer(s, "p", as_of=t)["text"],
     "frame": lambda db, key, s, t: from_dataframe(
         pd.DataFrame({"subject": [s], "p": [1], "timestamp": [t]}), key, source=s
     ),
+    "period in a frame": lambda db, key, s, t: [
+        each.to_json()["source_metadata"]["valid_from"][:19]
+        for each in from_dataframe(
+            pd.DataFrame({"subject": [s], "p": [1], "valid_from": [t]}), key, source=s
+        )
+    ],
 }
 
 
 TIMESTAMPS: dict[str, Callable[[Client, Key, str, Any], object]] = {
     "set": lambda db, key, s, t: db.writer(s, key=key).set(s, "p", 1, timestamp=t)["hash"],
     "claim": lambda db, key, s, t: Claim(s, "p", 1, s, timestamp=t),
+    "period": lambda db, key, s, t: db.writer(s, key=key).set(s, "p", 1, valid_from=t)["counts"],
+    "claim's period": lambda db, key, s, t: Claim(s, "p", 1, s, valid_until=t).value,
+    "as_of": lambda db, key, s, t: db.answer(s, "p", as_of=t)["text"],
+    "known_at": lambda db, key, s, t: db.answer(s, "p", known_at=t)["text"],
     "default of a frame": lambda db, key, s, t: from_dataframe(
         pd.DataFrame({"subject": [s], "p": [1]}), key, source=s, timestamp=t
     ),
@@ -257,3 +264,12 @@ def test_a_time_without_a_zone_is_utc_and_is_remarked_once(
     assert [(each.name, "no time zone" in each.message) for each in caplog.records] == [
         ("stemedb", True)
     ] * warnings
+
+
+def test_a_text_is_a_year_or_a_day_and_a_number_is_seconds(db: Client, key: Key, name: str) -> None:
+    survey = db.writer(name, key=key)
+    for height, measured in (85, 2000), (90, "2020"), (95, "2024-07-01"), (99, "2025"):
+        survey.set(name, "height", height, timestamp=measured)
+
+    times: dict[int | str, str] = {"2024": "95", "20240630": "90", 2024: "85", 20240630: "85"}
+    assert {at: db.answer(name, "height", as_of=at)["text"] for at in times} == times

@@ -1,6 +1,7 @@
 """Requests and responses on the wire."""
 
 import json
+import numbers
 import sys
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -19,6 +20,9 @@ CLUSTER_HEADER = "X-Stemedb-Cluster"
 DATABASE_HEADER = "X-Stemedb-Database"
 
 MAX_ANSWER_BYTES = 256 << 20
+
+_TIMES = frozenset({"as_of", "known_at", "since", "until", "from", "to"})
+_BY_LOG_INDEX = ("/v1/export", "/v1/log/")  # their since, from and to are no times
 
 
 @dataclass
@@ -84,7 +88,7 @@ class Call:
             from opentelemetry.trace.propagation import tracecontext
 
             tracecontext.TraceContextTextMapPropagator().inject(headers)
-        query = _query_string(self.parameters)
+        query = _query_string(self.path, self.parameters)
         return httpx2.Request(
             self.method,
             node + self.path + (f"?{query}" if query else ""),
@@ -113,12 +117,14 @@ def segment(name: str) -> str:
     return quote(name, safe="").replace(".", "%2E")
 
 
-def _query_string(parameters: Mapping[str, object]) -> str:
+def _query_string(path: str, parameters: Mapping[str, object]) -> str:
     pairs: list[tuple[str, str]] = []
     for name, value in parameters.items():
         if value is None:
             continue
-        if isinstance(value, Collection) and not isinstance(value, str | bytes):
+        if name in _TIMES and not path.startswith(_BY_LOG_INDEX):
+            texts = [_time_text(name, value)]
+        elif isinstance(value, Collection) and not isinstance(value, str | bytes):
             texts = [_parameter_text(name, item) for item in value]
         else:
             texts = [_parameter_text(name, value)]
@@ -128,12 +134,18 @@ def _query_string(parameters: Mapping[str, object]) -> str:
     return urlencode(pairs)
 
 
+def _time_text(name: str, value: object) -> str:
+    """Seconds get an @, without which a node takes 2024 for a year."""
+    text = _parameter_text(name, value)
+    return f"@{text}" if isinstance(value, datetime | numbers.Integral) else text
+
+
 def _parameter_text(name: str, value: object) -> str:
     match _scalars.content(value):
         case bool() as truth:
             return str(truth).lower()
         case datetime():
-            return str(_normalize.timestamp(value, name))
+            return str(_normalize.timestamp(_normalize.zoned(value, name), name))
         case bytes() as encoded:
             return encoded.decode()
         case Iterator():  # a retry would find it used up

@@ -101,14 +101,14 @@ def fraction(value: object, field: str, code: str) -> float:
     return double
 
 
-def zoned(value: object) -> object:
-    """The timestamp of a write, which decides what it replaces, so its zone is never guessed."""
+def zoned(value: object, field: str = "timestamp") -> object:
+    """A time that decides which value counts, so its zone is never guessed."""
     if is_ambiguous(value):
         detail = (
             f"{value} has no time zone, and this machine's is not UTC; use datetime.now(UTC), "
             ".astimezone() for a local time, or .replace(tzinfo=UTC)"
         )
-        raise InvalidError("invalid_field", "timestamp", detail)
+        raise InvalidError("invalid_field", field, detail)
     return value
 
 

@@ -53,8 +53,7 @@ class Statement:
         self.dated = "timestamp" in fields
         self.timestamp = now
         if self.dated:
-            date_given = _normalize.zoned(fields["timestamp"])
-            self.timestamp = _normalize.timestamp(_time(date_given, "timestamp"))
+            self.timestamp = _normalize.timestamp(_time(fields["timestamp"], "timestamp"))
         self.hashes: list[str] = []  # of the claims, and then of an earlier try
         self.make_claims(self.timestamp)
 
@@ -136,6 +135,9 @@ def _metadata(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 def _time(value: object, field: str) -> datetime:
     """Read a time in UTC. A year, a month or a day stands for its beginning."""
+    if field != "value":
+        _normalize.zoned(value, field)
+
     text = value.isoformat() if isinstance(value, date) else value
     # A period takes no numbers, because 2027 would be a second in 1970.
     is_seconds = field == "timestamp" and not isinstance(value, bool)

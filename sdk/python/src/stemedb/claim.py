@@ -12,7 +12,6 @@ from typing import Any, Self, TypedDict, Unpack
 from blake3 import blake3
 
 from . import _cbor, _normalize
-from ._warnings import note_time
 from .errors import InvalidError
 from .keys import Key, verify_signature
 from .values import KINDS, Value, object_of, value_of
@@ -207,8 +206,7 @@ class Claim:
 
 def _move_qualifiers_to_metadata(fields: dict[str, Any]) -> None:
     for name in ("valid_from", "valid_until", "denies"):
-        qualifier = fields.pop(name, None)
-        note_time(qualifier, name)
+        qualifier = _normalize.zoned(fields.pop(name, None), name)
         if isinstance(qualifier, datetime) and qualifier.tzinfo is None:
             qualifier = qualifier.isoformat() + "Z"
         elif isinstance(qualifier, date):

@@ -1,10 +1,11 @@
 """Claims from and to pandas, which is imported only when one of these functions is called."""
 
 from collections.abc import Iterable, Iterator
-from datetime import date, datetime
+from datetime import UTC, date, datetime
 from typing import TYPE_CHECKING, Any, Unpack, cast
 
-from . import _lists, _normalize, _scalars
+from . import _lists, _scalars
+from ._warnings import note_time
 from .claim import Claim, ClaimOptions
 from .errors import InvalidError
 from .keys import Key
@@ -91,8 +92,10 @@ def _row_claims(
         own = {"source": None, "source_hash": None, **own}
     if isinstance(own.get("timestamp"), float):  # integers in a column with gaps
         own["timestamp"] = int(own["timestamp"])
-    if isinstance(own.get("timestamp"), datetime):  # a cell without a zone is in UTC
-        own["timestamp"] = _normalize.timestamp(own["timestamp"])
+    for field, cell in own.items():
+        if isinstance(cell, datetime) and cell.tzinfo is None:  # a cell without a zone is in UTC
+            note_time(cell, field)
+            own[field] = _in_utc(cell, field)
     if long:
         cells = {cells.get("predicate", ""): cells["value"]} if "value" in cells else {}
     for predicate, cell in cells.items():
@@ -104,6 +107,11 @@ def _row_claims(
             values, marked = _lists.marked(values, cast(ClaimOptions, options))
             name = _name(predicate)
             yield from (Claim(subject, name, each, source, **marked) for each in values)
+
+
+def _in_utc(cell: datetime, field: str) -> datetime | str:
+    """A bound of a period keeps the text that it has always had, and so its claim's hash."""
+    return cell.replace(tzinfo=UTC) if field == "timestamp" else cell.isoformat() + "Z"
 
 
 def _name(cell: object) -> str:

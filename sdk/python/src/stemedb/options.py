@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal, TypedDict
 
-type Time = int | str | datetime  # unix seconds, RFC 3339, or a datetime (UTC if naive)
+type Time = int | str | datetime  # unix seconds, a datetime with a zone, or a text like 2024-06
 
 
 class Connection(TypedDict, total=False):

@@ -22,7 +22,7 @@ type _Values = Value | date | Collection[Value | date]
 
 
 class SetOptions(TypedDict, total=False):
-    """The optional fields of a row. A datetime as `timestamp` needs a zone."""
+    """The optional fields of a row. A datetime as `timestamp` or in a period needs a zone."""
 
     timestamp: date | str | float | None  # when the source said it; without it, a new event
     valid_from: date | str | None

@@ -279,7 +279,7 @@ export class Transport {
     const exchange = new Exchange(endpoint, this.#patienceMs(call, progress.deadline), progress.signal, probe);
     const { current } = this.seen;
     try {
-      const headers = await exchange.send(this.#fetch, call.path + queryString(call.query), init);
+      const headers = await exchange.send(this.#fetch, call.path + queryString(call.path, call.query), init);
       this.#database.note(call.path, headers);
       const answer = await read(exchange, headers, progress.deadline);
       this.seen.note(current, call.method ?? "GET", headers);
@@ -392,11 +392,18 @@ interface Progress {
   lastFailure?: unknown;
 }
 
-function queryString(query: object = {}): string {
+const TIMES = ["as_of", "known_at", "since", "until", "from", "to"];
+/** The routes whose `since`, `from` and `to` are no times. */
+const BY_LOG_INDEX = /^\/v1\/(export|log\/)/;
+
+/** Seconds get an @, without which a node takes 2024 for a year. */
+function queryString(path: string, query: object = {}): string {
   const parameters = new URLSearchParams();
   for (const [name, given] of Object.entries(query)) {
     for (const value of [given ?? []].flat()) {
-      parameters.append(name, String(value instanceof Date ? unixSeconds(value) : value));
+      const plain = value instanceof Date ? unixSeconds(value) : value;
+      const isSeconds = typeof plain === "number" && TIMES.includes(name) && !BY_LOG_INDEX.test(path);
+      parameters.append(name, isSeconds ? `@${plain}` : String(plain));
     }
   }
   const text = parameters.toString();

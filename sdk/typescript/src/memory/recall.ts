@@ -45,7 +45,7 @@ const STOPPED_EARLY = "the search was truncated, so results may be missing; add 
 
 function parameters({ source, agent, since, until }: RecallFilters) {
   const time = (at: RecallFilters["since"]) =>
-    typeof at === "string" || at === undefined ? at : String(Math.floor(at instanceof Date ? +at / 1000 : at));
+    typeof at === "string" || at === undefined ? at : `@${Math.floor(at instanceof Date ? +at / 1000 : at)}`;
   return {
     source,
     ...(/^[0-9a-f]{64}$/.test(agent ?? "") ? { agent_id: agent } : { agent_name: agent }),
