@@ -1,5 +1,5 @@
-// Warning of options that a call does not take. Refusing them would break programs that work today.
-import { warn } from "#platform";
+// Refusing the options that a call does not take. One that is ignored could mix up users, or erase in a dry run.
+import { refuse } from "../signing/fields.js";
 import type { ForgetOptions } from "./forgetting.js";
 import type { ContextOptions, RecallOptions } from "./recall.js";
 import type { TextOptions } from "./texts.js";
@@ -43,29 +43,25 @@ const knownOptions = () => ({
   context: namesOf<ContextOptions>({ ...FILTERS, budget: 0, countTokens: 0 }),
   explain: ["limit"],
   follow: [],
-  forget: [...namesOf<ForgetOptions>({ reason: 0, erase: 0 }), "value", "report"],
+  forget: [...namesOf<ForgetOptions>({ reason: 0, erase: 0 }), "value", "report", "otherFacts"],
   forgetText: namesOf<ForgetOptions>({ reason: 0, erase: 0 }),
   forgetAll: namesOf<ForgetOptions>({ reason: 0, erase: 0 }),
 });
 
 type Call = keyof ReturnType<typeof knownOptions>;
 
-const MAX_REMEMBERED = 1000;
 const SEPARATE_USERS = "To keep users apart, give each a memory with new Memory({ scope })";
-const warned = new Set<string>();
 
-/** Warns once of each option that a call ignores. */
+/** @throws ValidationError if the call would ignore an option, or all of them because they are no object */
 export function checkOptions(call: Call, options: unknown): void {
-  if (typeof options !== "object" || options === null) return;
+  if (typeof options !== "object" || options === null || Array.isArray(options)) {
+    refuse("invalid_option", "options", `${call}() takes its options as an object`);
+  }
 
   const known: string[] = knownOptions()[call];
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || known.includes(name)) continue;
-
-    const problem = `${call}() ignores the unknown option ${JSON.stringify(name.slice(0, 64))}`;
-    if (warned.has(problem)) continue;
-    if (warned.size < MAX_REMEMBERED) warned.add(problem);
-    warn(`${problem}. ${advice(call, name)}`, "UnknownOptionWarning");
+    refuse("unknown_field", name.slice(0, 64), `${call}() has no such option. ${advice(call, name)}`);
   }
 }
 
