@@ -24,6 +24,11 @@ func (c *Client) PrepareForget(ctx context.Context, req v1.ForgetRequest) (*v1.F
 	return readByPost[v1.ForgetResponse](ctx, c, "/v1/forget/prepare", req)
 }
 
+// CheckSigner says whether a call of a memory would leave a claim in place that its agent has signed with another key.
+func (c *Client) CheckSigner(ctx context.Context, req v1.SignerCheckRequest) (*v1.SignerCheckResponse, error) {
+	return readByPost[v1.SignerCheckResponse](ctx, c, "/v1/signers/check", req)
+}
+
 // readByPost is a read whose request is a body.
 func readByPost[T any](ctx context.Context, c *Client, path string, req any) (*T, error) {
 	return exchange[T](ctx, c, call{method: http.MethodPost, path: path, query: c.values(Query{}), onlyReads: true}, req)

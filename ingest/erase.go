@@ -230,7 +230,7 @@ func (x *erasureRun) begin(ctx context.Context, view View) (err error) {
 	if err != nil {
 		return err
 	}
-	request.TraceOf = chat.TraceOf
+	request.TracesOf = chat.TracesOf
 	x.planner, err = erasure.NewPlanner(ctx, view, request)
 	if err == nil && x.planner.Mentions(r.Reason) {
 		return &fault.Error{Code: assertion.CodeInvalidField, Field: "reason",

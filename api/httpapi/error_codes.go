@@ -87,6 +87,7 @@ func problemKinds() []problemKind {
 		{v1.CodeChangedSince, conflict, "What a conditional write rests on has changed", 0},
 		{v1.CodeWouldNotCount, http.StatusUnprocessableEntity, "A claim of the conditional write would not count", 0},
 		{v1.CodeOtherSigner, conflict, "Another signing key keeps this value of the source", 0},
+		{v1.CodeBacksOtherFacts, conflict, "The messages of the fact back other facts", 0},
 		{v1.CodeSignersFull, conflict, "The claim has as many signers as it can have", 0},
 		// The request.
 		{v1.CodeUnsupportedMediaType, media, "The media type is not accepted here", 0},

@@ -499,6 +499,10 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/correct/prepare", body: `{"claims":[{"subject":"Semaglutide","predicate":"nausea_rate","object":{"type":"Number","value":1},"confidence":1,"source_class":"Expert","source_hash":"1111111111111111111111111111111111111111111111111111111111111111","lifecycle":"Proposed","timestamp":1,"signatures":[]}],"agent_id":"` + textAgent.String() + `"}`, headers: []string{jsonType}},
 			{target: "/v1/correct/prepare", body: `{"claims":[]}`, headers: []string{jsonType}},
 		},
+		"POST /v1/signers/check": {
+			{target: "/v1/signers/check", body: `{"all":true,"agent_id":"` + textAgent.String() + `"}`, headers: []string{jsonType}},
+			{target: "/v1/signers/check", body: `{}`, headers: []string{jsonType}},
+		},
 		"POST /v1/forget/prepare": {
 			{target: "/v1/forget/prepare", body: `{"subject":"Semaglutide","predicate":"nausea_rate","records":true,"agent_id":"` + textAgent.String() + `"}`, headers: []string{jsonType}},
 			{target: "/v1/forget/prepare", body: `{"text":"x"}`, headers: []string{jsonType}},

@@ -57,7 +57,7 @@ func routes() []route {
 		importsRoute(), importRoute(), recordImportRoute(), stageRoute(), importRecordsRoute(),
 		aliasesRoute(), joinNamesRoute(), aliasBatchRoute(), conceptRoute(), spellingsRoute(), predicatesRoute(), describeRoute(), changePredicateRoute(), decisionsRoute(), settleRoute(),
 		settleAllRoute(), undoDecisionRoute(), decisionHistoryRoute(), decisionPreviewRoute(), decisionReportRoute(),
-		prepareTextRoute(), extractRoute(), prepareForgetRoute(), prepareCorrectionRoute(),
+		prepareTextRoute(), extractRoute(), prepareForgetRoute(), prepareCorrectionRoute(), checkSignerRoute(),
 		// Answers.
 		searchRoute(), searchByVectorRoute(),
 		answerRoute(), claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), recurringRoute(), verdictsRoute(), subjectsRoute(), lensesRoute(),

@@ -18,7 +18,7 @@ func TestAWriteOnlyKeyIsRefusedEveryReadThatItsWritesDoNotNeed(t *testing.T) {
 	supplier := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleWrite, Sources: &[]string{"mill"}}).Secret
 	feed := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleWrite, Sources: &[]string{"mill"}, WriteOnly: new(false)}).Secret
 	needed := []string{
-		"/v1/assert/prepare", "/v1/texts/prepare", "/v1/forget/prepare", "/v1/correct/prepare", "/v1/lenses", "/v1/admission/status", "/v1/signing-keys", "/v1/spellings",
+		"/v1/assert/prepare", "/v1/texts/prepare", "/v1/forget/prepare", "/v1/correct/prepare", "/v1/signers/check", "/v1/lenses", "/v1/admission/status", "/v1/signing-keys", "/v1/spellings",
 		"/v1/assertions/{hash}", "/v1/hashes/{prefix}", "/v1/imports", "/v1/imports/{hash}", "/v1/imports/{hash}/records",
 	}
 

@@ -227,6 +227,8 @@ func bodies() []any {
 		v1.SignOutRequest{},
 		v1.SignOutResponse{},
 		v1.Signature{},
+		v1.SignerCheckRequest{},
+		v1.SignerCheckResponse{},
 		v1.SigningKeysResponse{},
 		v1.SigningKey{},
 		v1.SkepticClaim{},

@@ -29,6 +29,8 @@ const (
 	CodeWouldNotCount = "would_not_count"
 	// CodeOtherSigner: a write is meant to replace a value, but another signing key keeps the values of its source there.
 	CodeOtherSigner = "other_signer"
+	// CodeBacksOtherFacts: erasing a fact would erase messages that other facts were drawn from.
+	CodeBacksOtherFacts = "backs_other_facts"
 
 	CodeLaterEdition      = "later_edition"
 	CodeStageClosed       = "stage_closed"

@@ -22,8 +22,11 @@ type ForgetRequest struct {
 	Passage *assertion.Hash `json:"passage,omitempty"`
 	// All selects every claim in the scope of the request, which must have one.
 	All bool `json:"all,omitempty"`
-	// Erase asks for what an erasure must remove: the claims of every agent, withdrawn ones too.
+	// Erase asks for what an erasure must remove: the claims of every agent, withdrawn ones too. With `records`, a question
+	// also takes the messages that its claims were drawn from, and the assistant's replies that repeat their values.
 	Erase bool `json:"erase,omitempty"`
+	// OtherFacts allows that to erase the other facts from those messages too. Without it, they get backs_other_facts.
+	OtherFacts bool `json:"other_facts,omitempty"`
 	// Records asks for the records to sign.
 	Records bool `json:"records,omitempty"`
 	// Cursor is the next_cursor of the page before.
@@ -38,6 +41,8 @@ type ForgetResponse struct {
 	Records []ForgetRecord `json:"records,omitempty"`
 	// Claims are those to retract, or to erase.
 	Claims []assertion.Hash `json:"claims"`
+	// OtherFacts are those of `claims` that go only because the request has `other_facts`.
+	OtherFacts []assertion.Hash `json:"other_facts,omitempty"`
 	// Sources are to be erased with a scope, because they were named by its claims and by no others.
 	Sources []assertion.Hash `json:"sources,omitempty"`
 	// Restores are the claims that a forgotten text had updated, and that count again. Restore them
@@ -53,7 +58,7 @@ type ForgetResponse struct {
 	Conclusions []StillStated `json:"conclusions,omitempty"`
 	// ConclusionsTruncated says that there may be more.
 	ConclusionsTruncated bool `json:"conclusions_truncated,omitempty"`
-	// Texts are the ids of texts that stay although selected claims were extracted from them, or that have `replies`.
+	// Texts are the ids of texts that stay although selected claims were extracted from them, or that repeat an erased value.
 	Texts []string `json:"texts,omitempty"`
 	// Replies are the assistant's passages that repeat a value which is to be erased, and that stay.
 	Replies []RepeatingReply `json:"replies,omitempty"`

@@ -124,6 +124,9 @@ type ExtractResponse struct {
 	// Forget are claims without signatures that record people's requests to forget their values. Sign and store all of
 	// them after Claims, and then give the hash of each to POST /v1/forget/prepare as `request`.
 	Forget []assertion.Assertion `json:"forget,omitempty"`
+	// Outdated are claims of other signing keys that the reply would replace, join or forget if they were the agent's.
+	// Give them to POST /v1/signers/check before you store anything.
+	Outdated []assertion.Hash `json:"outdated,omitempty"`
 	// Notes say which claims were left out or changed, and why.
 	Notes []string `json:"notes,omitempty"`
 	Index uint64   `json:"index"`

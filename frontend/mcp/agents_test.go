@@ -94,8 +94,16 @@ func testNewKey(t *testing.T, c *client.Client) {
 	mustLack(t, first.Call(`state `+claim+`"red"}`), warning)
 	mustLack(t, first.Call(`correct `+claim+`"blue"}`, "replaces #"), "replaced nothing")
 	first.Call(`correct {"subject":"Gate 2","predicate":"code","source":"plan","value":"blue"}`, "replaced nothing")
-	second.Refused(`correct `+claim+`"green"}`, "you have no claim", warning)
+	second.Refused(`correct {"subject":"Gate 9","predicate":"code","source":"sign","value":"green"}`, "you have no claim", warning)
 	second.Call(`state {"subject":"Gate 3","predicate":"code","source":"sign","value":"grey"}`)
-	second.Refused(`state `+claim+`"green"}`, "does not replace your earlier value", "signing-keys succeed")
+	for _, call := range []string{
+		`correct ` + claim + `"green"}`,
+		`state {"claims":[{"subject":"Gate 2","predicate":"lamp","source":"sign","value":"green"},` + claim + `"green"}]}`,
+		`state {"subject":"Gate 2","predicate":"code","source":"radio","value":"green","action":"update"}`,
+		`remember {"text":"It is green now.","claims":[{"subject":"Gate 2","predicate":"code","value":"green","quote":"is green now","action":"update"}]}`,
+	} {
+		second.Refused(call, "no fact was stored", "signing-keys succeed")
+	}
+	mustLack(t, second.Call(`ask {"subject":"Gate 2"}`, "blue"), "green")
 	second.Refused(`retract {"subject":"Gate 2","predicate":"code"}`, "not all of it is forgotten")
 }

@@ -2,78 +2,68 @@ package mcp
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/memory/memories"
 )
 
-// signedClaim is a claim that a call could not replace or retract, with its signer.
-type signedClaim struct {
-	hash   assertion.Hash
-	signer assertion.AgentID
+// checkDrafts fails if storing some drafts would leave a claim in place that the agent has signed with another key.
+func (c *call) checkDrafts(ctx context.Context, drafts []draft, req v1.SignerCheckRequest) error {
+	for _, d := range drafts[:min(len(drafts), v1.MaxBatchClaims)] {
+		claim := *d.claim
+		claim.Signatures = []assertion.Signature{}
+		if d.update {
+			req.Updates = append(req.Updates, claim)
+		} else {
+			req.Claims = append(req.Claims, claim)
+		}
+	}
+	return c.checkSigner(ctx, req, "no fact was stored, because your earlier value would stay")
 }
 
-// checkReplaced fails if the agent's earlier value stays beside a stored claim, because another key has signed it.
-func (c *call) checkReplaced(ctx context.Context, stored *v1.AssertResponse) error {
-	if stored.WhyNot == nil || stored.WhyNot.Reason != v1.ReasonOtherSigner {
-		return nil
+// checkCorrection is checkDrafts for a plan. One that names its claims leaves the other sources alone.
+func (c *call) checkCorrection(ctx context.Context, req v1.CorrectRequest, plan *client.CorrectionPlan) error {
+	var drafts []draft
+	for _, claim := range plan.Planned {
+		drafts = append(drafts, draft{claim: claim, update: len(req.Corrects) == 0})
 	}
-
-	var left []signedClaim
-	for _, claim := range stored.WhyNot.Claims {
-		left = append(left, signedClaim{claim.Hash, claim.AgentID})
+	if len(drafts) == 0 { // this key does not have the value that is to be replaced
+		drafts = []draft{{claim: &req.Claims[0], update: true}}
 	}
-	return c.checkLostKeys(ctx, left, hashText(stored.Hash)+" is stored, but does not replace your earlier value")
+	return c.checkDrafts(ctx, drafts, v1.SignerCheckRequest{Replaces: req.Replaces})
 }
 
 // checkForgotten fails if some of what is still stated is the agent's own, by another key.
 func (c *call) checkForgotten(ctx context.Context, others []v1.StillStated) error {
-	var left []signedClaim
+	var req v1.SignerCheckRequest
+	signers := []assertion.AgentID{{}} // which is the agent of a decision
 	for _, claim := range others {
-		if claim.AgentID != (assertion.AgentID{}) { // as that of a decision is
-			left = append(left, signedClaim{claim.Hash, claim.AgentID})
+		if !slices.Contains(signers, claim.AgentID) && len(req.Others) < v1.MaxBatchClaims {
+			signers, req.Others = append(signers, claim.AgentID), append(req.Others, claim.Hash)
 		}
 	}
-	return c.checkLostKeys(ctx, left, "not all of it is forgotten")
+	if len(req.Others) == 0 {
+		return nil
+	}
+	return c.checkSigner(ctx, req, "not all of it is forgotten")
 }
 
-// checkLostKeys fails if the agent has signed one of some claims with a key that its present one does not succeed.
-func (c *call) checkLostKeys(ctx context.Context, claims []signedClaim, problem string) error {
-	me := assertion.AgentOf(c.Key)
-	checked := []assertion.AgentID{me}
-	for _, left := range claims {
-		if slices.Contains(checked, left.signer) {
-			continue
-		}
-		checked = append(checked, left.signer)
-
-		lost, err := c.isByLostKey(ctx, left)
-		if err != nil {
-			return err
-		}
-		if lost {
-			return fmt.Errorf("%s: you have stored %s with another signing key. Tell your user to give you that key again, or if it is lost, "+
-				"to run: stemectl keys signing-keys succeed %s %s", problem, hashText(left.hash), left.signer, me)
-		}
-	}
-	return nil
-}
-
-// isByLostKey knows an agent by its name. Where there are no names, all memories of a scope count as one agent.
-func (c *call) isByLostKey(ctx context.Context, left signedClaim) (bool, error) {
-	name := c.agentNames(ctx).ByID[left.signer]
-	byName := name != "" || c.Name != "" && c.namesErr == nil // a restricted API key neither reads nor states names
-	if byName && name != c.Name || !byName && c.Prefix == "" {
-		return false, nil
+func (c *call) checkSigner(ctx context.Context, req v1.SignerCheckRequest, problem string) error {
+	if c.Name == "" && c.Prefix == "" { // nothing but its key tells this agent from others
+		return nil
 	}
 
-	claim, err := c.Client.Get(ctx, left.hash, client.Consistency{})
-	if err != nil {
-		return false, err
+	req.AgentID, req.Name = assertion.AgentOf(c.Key), c.Name
+	checked, err := c.Client.CheckSigner(ctx, req)
+	if errors.Is(err, client.Code(v1.CodeRouteNotFound)) { // a node of 0.10 cannot tell
+		return nil
 	}
-	return (byName || memories.StoredByAgent(&claim.Assertion)) && !c.owns(ctx, &claim.Assertion), nil
+	if err != nil || checked.LostKey == nil {
+		return err
+	}
+	return fmt.Errorf("%s: %s. Tell your user to %s", problem, checked.LostKey.Detail, checked.LostKey.Fix)
 }

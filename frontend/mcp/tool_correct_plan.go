@@ -37,8 +37,14 @@ func (c *call) planCorrection(ctx context.Context, drafts []draft) (*client.Corr
 	}
 
 	plan, err := c.Client.PlanCorrection(ctx, req)
-	if err != nil || len(req.Corrects) > 0 {
-		return plan, err
+	if err != nil {
+		return nil, err
+	}
+	if err := c.checkCorrection(ctx, req, plan); err != nil {
+		return nil, err
+	}
+	if len(req.Corrects) > 0 {
+		return plan, nil
 	}
 	if len(plan.Withdrawn)+len(plan.Current) == 0 {
 		if err := c.requireOwnClaim(ctx, drafts[0].claim); err != nil {

@@ -78,7 +78,7 @@ func (c *call) remember(ctx context.Context) (string, error) {
 	if err != nil {
 		return strings.Join(lines, "\n"), err
 	}
-	reports, err := c.storeExtracted(ctx, got.Claims)
+	reports, err := c.storeExtracted(ctx, got)
 	if len(got.Retry) > 0 {
 		lines = append(lines, "The text counts as unread. Send it once more, without append, and with exact quotations for the claims that were left out.")
 	} else if err == nil {
@@ -209,13 +209,20 @@ func (c *call) checkClaims(ctx context.Context, passages []assertion.Hash, claim
 	return got, nil
 }
 
-func (c *call) storeExtracted(ctx context.Context, claims []v1.ExtractedClaim) ([]string, error) {
+func (c *call) storeExtracted(ctx context.Context, got *v1.ExtractResponse) ([]string, error) {
+	claims := got.Claims
 	if len(claims) == 0 {
 		return []string{"No claim was stored."}, nil
 	}
 	drafts := make([]draft, len(claims))
 	for i := range claims {
 		drafts[i] = draft{claim: &claims[i].Assertion, corrects: claims[i].Replaces}
+	}
+
+	if len(got.Outdated) > 0 {
+		if err := c.checkDrafts(ctx, drafts, v1.SignerCheckRequest{Outdated: got.Outdated}); err != nil {
+			return nil, err
+		}
 	}
 	return c.storeAll(ctx, drafts)
 }

@@ -60,6 +60,9 @@ func (c *call) state(ctx context.Context, claims []arguments) (string, error) {
 	if err != nil {
 		return "Nothing was stored.", err
 	}
+	if err := c.checkDrafts(ctx, drafts, v1.SignerCheckRequest{}); err != nil {
+		return "Nothing was stored.", err
+	}
 	lines, err := c.storeAll(ctx, drafts)
 	if err != nil && len(drafts) > 1 {
 		lines = append(lines, fmt.Sprintf("Stopped at claim %d of %d; send it and the rest again, with all values of an unfinished list.",
@@ -93,9 +96,6 @@ func (c *call) storeAndReport(ctx context.Context, d draft, rest []draft) (*v1.A
 
 	later := slices.DeleteFunc(slices.Clone(rest), func(l draft) bool { return l.question() != d.question() })
 	omitPremature(stored, d, later)
-	if err := c.checkReplaced(ctx, stored); err != nil {
-		return nil, "", err
-	}
 	return stored, c.report(ctx, d, stored, len(later) == 0), nil
 }
 

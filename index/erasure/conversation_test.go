@@ -17,9 +17,8 @@ func TestAnErasedMessageLeavesItsTraceFirst(t *testing.T) {
 	}
 	passage := claim(assertion.PassageSubject("ann/", assertion.Hash{1}, 1), assertion.PassagePredicate, "Hi", func(a *assertion.Assertion) { a.SourceMetadata = metadata })
 	s := newStore(t, record{passage, "claim"})
-	p := s.planner(erasure.Request{Prefixes: []string{"ann/"}, TraceOf: chat.TraceOf})
-	trace, _ := chat.TraceOf(passage)
-	if got := s.next(p).Claims; !slices.Equal(got, []assertion.Hash{trace, passage.ContentHash()}) || p.Summary.Claims != 1 {
+	p := s.planner(erasure.Request{Prefixes: []string{"ann/"}, TracesOf: chat.TracesOf})
+	if got := s.next(p).Claims; !slices.Equal(got, append(chat.TracesOf(passage), passage.ContentHash())) || p.Summary.Claims != 1 {
 		t.Errorf("the plan has %v, and counts %d claims", got, p.Summary.Claims)
 	}
 }

@@ -49,9 +49,9 @@ type Request struct {
 	Prefixes []string
 	// Texts, if not nil, is all that the request erases.
 	Texts *Retention
-	// TraceOf, if not nil, returns a further hash to bar with a claim, so that a conversation does not store an erased
+	// TracesOf, if not nil, returns further hashes to bar with a claim, so that a conversation does not store an erased
 	// message again. The caller gives it, because the index must not depend on the memory.
-	TraceOf func(*assertion.Assertion) (assertion.Hash, bool)
+	TracesOf func(*assertion.Assertion) []assertion.Hash
 }
 
 // Planner finds what a request erases, in one view after another.
@@ -343,10 +343,8 @@ func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
 	}
 	p.claims[c.Hash] = true
 	p.plan.Claims = append(p.plan.Claims, c.Hash)
-	if traceOf := p.request.TraceOf; traceOf != nil {
-		if trace, ok := traceOf(&c.Assertion); ok {
-			p.plan.Claims = append(p.plan.Claims, trace)
-		}
+	if tracesOf := p.request.TracesOf; tracesOf != nil {
+		p.plan.Claims = append(p.plan.Claims, tracesOf(&c.Assertion)...)
 	}
 	if assertion.IsPassage(c.Predicate) {
 		p.passages[c.Hash] = c.SourceHash

@@ -15,6 +15,7 @@
 // the lens finds that the source says closed. The reason is newer_statement, with closed in the way.
 //
 // Before a write, SignerCheck finds out whether another signer keeps the values that it is meant to replace (signers.go).
+// For a memory, FindLostKey finds out whether such a signer is the same agent with another key (lost_keys.go).
 //
 // # Invariants
 //

@@ -49,6 +49,9 @@ func prepareConversation(r query.Reader, req v1.TextRequest) (*v1.TextResponse, 
 	if err != nil {
 		return nil, err
 	}
+	if err := c.keepErasedOut(); err != nil {
+		return nil, err
+	}
 	c.repeated = began == len(c.messages) && c.stored.messages() <= began
 	// A call that has only the first of the stored messages adds nothing, like one that the next has overtaken.
 	anew := c.stored.messages() > len(c.messages) && c.saidAtAnotherTime(c.messages[len(c.messages)-1])
@@ -98,6 +101,7 @@ func (c *conversation) readHistory() (err error) {
 
 func (c *conversation) storedAtAnotherTime() bool {
 	return !slices.ContainsFunc(c.stored.storedMessages, func(t *storedMessage) bool { return t.gone }) &&
+		!slices.ContainsFunc(c.messages, func(m message) bool { return m.gone }) &&
 		slices.ContainsFunc(c.messages, c.saidAtAnotherTime)
 }
 

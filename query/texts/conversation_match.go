@@ -23,7 +23,7 @@ type message struct {
 	// old says that it is stored, and storedMessage as what, unless that was not read.
 	old           bool
 	storedMessage *storedMessage
-	// gone says that it was forgotten or erased in a conversation that this one has branched off.
+	// gone says that it was forgotten or erased in a conversation that this one has branched off, or overlaps.
 	gone bool
 }
 

@@ -88,8 +88,7 @@ func (c *talk) forget(passages ...assertion.Assertion) {
 
 func (c *talk) erase(passages ...assertion.Assertion) {
 	for _, passage := range passages {
-		trace, _ := chat.TraceOf(&passage)
-		c.Write(&assertion.Erasure{ID: passage.ContentHash().Short(), Reason: "a test", Claims: []assertion.Hash{trace, passage.ContentHash()}})
+		c.Write(&assertion.Erasure{ID: passage.ContentHash().Short(), Reason: "a test", Claims: append(chat.TracesOf(&passage), passage.ContentHash())})
 	}
 }
 

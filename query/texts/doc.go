@@ -5,6 +5,7 @@
 // A conversation is a text that grows. Its passages say which message they belong to (package chat), so a
 // call stores only the messages that are missing, whatever became of earlier calls (conversation*.go). New words
 // under the id of a stored message replace it (conversation_edits.go), and bring back no erased value (extract_erased.go).
+// An erased message also stays out of the overlapping histories that have no name (conversation_erased.go).
 //
 // A passage is unread until a client has voted on it, which it does once a reply on it was accepted. So a model may read
 // it several times, and no later reading brings back a claim that was withdrawn. A prompt keeps to one budget (extract_material.go).
@@ -13,7 +14,8 @@
 // A person's later word replaces it, whether that is extracted or stated directly (Overruled).
 //
 // Forgetting is planned only here: clients check, sign and send the records in the order of forget_records.go. A person
-// may ask for it in a conversation (extract_forget.go, forget_request.go), but no document or assistant can.
+// may ask for it in a conversation (extract_forget.go, forget_request.go), but no document or assistant can. Erasing a fact
+// takes its messages (forget_facts.go), and erasing a message takes its copies (forget_copies.go).
 //
 // It writes nothing, holds no key and calls no model. The invariants of package query apply.
 package texts

@@ -241,6 +241,7 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	if len(drafts) == 0 {
 		return nil
 	}
+	x.noteOutdatedBy(h, item, stated[0])
 	if item.Action == prose.Update {
 		drafts[0].Replaces = x.update(h, item, stated[0])
 	} else if item.Action == prose.Also && !model.assistant && !h.many && len(h.standingOf(x.agent)) == 0 && slices.ContainsFunc(h.claims, func(c *datedClaim) bool { return c.by != x.agent && c.Visible() }) {

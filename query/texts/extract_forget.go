@@ -53,6 +53,14 @@ func (x *extraction) draftRequest(item prose.Item, quoted []int) error {
 		}
 		x.addRequest(&claim)
 	}
+
+	h, err := readHistory(x.Reader, x.agent, assertion.Question{Subject: item.Subject, Predicate: item.Predicate})
+	if err != nil {
+		return err
+	}
+	x.noteOutdated(h, func(old *datedClaim) bool {
+		return !extracted.AsksToForget(&old.Assertion) && h.among(item.Values, old) && (old.assistant || old.person == personIn(passage))
+	})
 	return nil
 }
 

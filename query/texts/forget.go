@@ -20,8 +20,8 @@ type forgetPlan struct {
 	out *v1.ForgetResponse
 	// checked has the sources that were considered for erasure.
 	checked map[assertion.Hash]bool
-	// passages are those that go, if only a part of a text does.
-	passages map[assertion.Hash]bool
+	// passages has the text of each one that goes, if only a part of a text does.
+	passages map[assertion.Hash]assertion.Hash
 	// changes are what the records of this page will do, in the order in which they were found.
 	changes []change
 }
@@ -45,6 +45,9 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 		err = f.takeMessage()
 	default:
 		err = f.takePage()
+	}
+	if err == nil && f.erasesFacts() {
+		err = f.takeMessagesOfFacts()
 	}
 	if err == nil && r.Own == nil {
 		err = f.nameReplies()
@@ -108,7 +111,8 @@ func (f *forgetPlan) takePage() error {
 func (f *forgetPlan) takeAll(claims []*assertion.Claim, rules lens.Rules) error {
 	touched := map[assertion.Question]bool{}
 	for _, claim := range claims {
-		if q := (assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}); f.Text != "" && !assertion.IsPassage(q.Predicate) && !touched[q] {
+		q := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
+		if f.Text == assertion.TextID(claim.SourceHash) && !assertion.IsPassage(q.Predicate) && !touched[q] {
 			touched[q] = true
 			inText := func(c *assertion.Claim) bool { return f.isFrom(c, claim.SourceHash) }
 			if err := f.bringBack(q, claim, inText); err != nil {
@@ -143,8 +147,10 @@ func (f *forgetPlan) takePassage() error {
 
 // isFrom reports whether a claim was extracted from the text that is being forgotten, or from its chosen passages.
 func (f *forgetPlan) isFrom(c *assertion.Claim, text assertion.Hash) bool {
-	chosen := func(passage assertion.Hash) bool { return f.passages[passage] }
-	return c.SourceHash == text && (f.passages == nil || slices.ContainsFunc(c.DerivedFrom, chosen))
+	if f.passages == nil {
+		return c.SourceHash == text
+	}
+	return slices.ContainsFunc(c.DerivedFrom, func(passage assertion.Hash) bool { return f.passages[passage] == c.SourceHash })
 }
 
 // selection returns filters for the claims that the request names, and the rules of their values.

@@ -27,14 +27,21 @@ func (f *forgetPlan) takeMessage() error {
 	if slices.ContainsFunc(named, isForeign) { // it was made by hand, and belongs to no text
 		return f.takePage()
 	}
-	rest, err := f.passagesWhere(assertion.Filter{Source: &named[0].SourceHash, OwnSource: true}, func(c *assertion.Claim) bool {
-		return c.Subject != f.Subject && (!isForeign(c) || f.Erase && isOtherWording(c, named))
-	})
+
+	// The named passage goes last, because it leads a second attempt to the others.
+	message, err := f.wholeMessages(named)
 	if err != nil {
 		return err
 	}
-	// The named passage goes last, because it leads a second attempt to the others.
-	return f.takePassages(append(rest, named...))
+
+	var copies []*assertion.Claim
+	if f.Erase {
+		copies, err = f.copiesOf(message)
+	}
+	if err != nil {
+		return err
+	}
+	return f.takePassages(append(copies, message...))
 }
 
 // passagesWhere returns the passages in the scope that a filter and a test select, whatever has become of them.
@@ -63,26 +70,35 @@ func isOtherWording(c *assertion.Claim, named []*assertion.Claim) bool {
 	})
 }
 
-// takePassages forgets some passages of one text as if they were a text of their own. They are the last of the claims.
+// takePassages forgets some passages as if they were a text of their own. They are the last of the claims. The last
+// one is of the text that was asked for.
 func (f *forgetPlan) takePassages(passages []*assertion.Claim) error {
-	source := passages[0].SourceHash
-	f.Text, f.passages = assertion.TextID(source), map[assertion.Hash]bool{}
+	f.Text, f.passages = assertion.TextID(passages[len(passages)-1].SourceHash), map[assertion.Hash]assertion.Hash{}
 	for _, passage := range passages {
-		f.passages[passage.Hash] = true
+		f.passages[passage.Hash] = passage.SourceHash
 	}
-	var drawn []*assertion.Claim
+
+	drawn, err := f.drawnFrom(passages)
+	if err != nil {
+		return err
+	}
+	return f.takeAll(append(drawn, passages...), lens.Rules{})
+}
+
+// drawnFrom returns the claims that were extracted from some passages, each once.
+func (f *forgetPlan) drawnFrom(passages []*assertion.Claim) (drawn []*assertion.Claim, _ error) {
 	found := map[assertion.Hash]bool{}
 	for _, passage := range passages {
 		derived, err := f.View.Derived(passage.Hash, v1.MaxScannedClaims)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, c := range derived {
-			if !found[c.Hash] && f.Sees(c.Subject) && f.isFrom(c, source) {
+			if !found[c.Hash] && f.Sees(c.Subject) && c.SourceHash == passage.SourceHash {
 				found[c.Hash] = true
 				drawn = append(drawn, c)
 			}
 		}
 	}
-	return f.takeAll(append(drawn, passages...), lens.Rules{})
+	return drawn, nil
 }

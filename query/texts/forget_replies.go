@@ -57,7 +57,7 @@ func (f *forgetPlan) erasedValues() (values []erasedValue, _ error) {
 
 // repeatsAny reports whether a passage has a value of its own scope as whole words, in any case.
 func repeatsAny(passage *assertion.Claim, values []erasedValue) bool {
-	scope := passage.Subject[:max(0, strings.LastIndex(passage.Subject, "text:"))]
+	scope := chat.ScopeOf(passage.Subject)
 	text := prose.NewText([]string{strings.ToLower(passage.Object.String())})
 	return slices.ContainsFunc(values, func(v erasedValue) bool { return strings.HasPrefix(v.subject, scope) && text.Locate(v.text) != nil })
 }

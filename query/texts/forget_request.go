@@ -74,7 +74,7 @@ func (p *personsRequest) readOrigins(r query.Reader) error {
 
 	p.origins = slices.DeleteFunc(stored, func(c *assertion.Claim) bool { return !assertion.IsPassage(c.Predicate) || !p.coversPassage(c) })
 	for _, origin := range p.origins {
-		if err := p.readReplies(r, origin); err != nil {
+		if err := readReplies(r, origin, p.replies); err != nil {
 			return err
 		}
 	}
@@ -82,7 +82,7 @@ func (p *personsRequest) readOrigins(r query.Reader) error {
 }
 
 // readReplies notes the assistant's passages that follow a message, until somebody else speaks.
-func (p *personsRequest) readReplies(r query.Reader, origin *assertion.Claim) error {
+func readReplies(r query.Reader, origin *assertion.Claim, replies map[assertion.Hash]bool) error {
 	mark, _ := chat.MarkOf(&origin.Assertion)
 	for number := mark.Last + 1; number <= mark.Last+query.ShortScan; number++ {
 		filter := assertion.Filter{Subject: assertion.PassageSubject(r.Scope, origin.SourceHash, number), Predicate: assertion.PassagePredicate,
@@ -97,7 +97,7 @@ func (p *personsRequest) readReplies(r query.Reader, origin *assertion.Claim) er
 			break
 		}
 		for _, reply := range found {
-			p.replies[reply.Hash] = true
+			replies[reply.Hash] = true
 		}
 	}
 	return nil

@@ -162,11 +162,8 @@ func (d *textDraft) add(message utterance, text string, number int) error {
 		return &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages",
 			Detail: fmt.Sprintf("more than %d passages", v1.MaxPassages), Fix: "store it in several calls"}
 	}
-	if message.Speaker != "" {
-		text = message.Speaker + ": " + text
-	}
 	claim := d.model
-	claim.Subject, claim.Object = assertion.PassageSubject(d.Scope, claim.SourceHash, number), assertion.Text(text)
+	claim.Subject, claim.Object = assertion.PassageSubject(d.Scope, claim.SourceHash, number), assertion.Text(passageText(message.Speaker, text))
 	switch corrected, err := d.stamp(&claim, message); {
 	case err != nil:
 		return err
@@ -182,6 +179,14 @@ func (d *textDraft) add(message utterance, text string, number int) error {
 	d.parts.add(&assertion.Claim{Assertion: claim, Hash: claim.ContentHash()})
 	d.out.Passages, d.out.Parts = append(d.out.Passages, claim), d.parts.parts
 	return nil
+}
+
+// passageText is a piece of a message as its passage has it.
+func passageText(speaker, piece string) string {
+	if speaker == "" {
+		return piece
+	}
+	return speaker + ": " + piece
 }
 
 // textMetadata is what the passages of a text and the claims from it have in common. Naming the agent

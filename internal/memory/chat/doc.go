@@ -6,7 +6,7 @@
 //   - Which of its items are the chunks of one streamed reply (chunks.go).
 //   - When a message was said, and on which day for its speaker (time.go).
 //   - Which messages of a call are stored already (align.go).
-//   - How a passage says which message it belongs to, and what an erasure keeps of that (mark.go).
+//   - How a passage says which message it belongs to, and what an erasure keeps of that (mark.go, word_trace.go).
 //   - Which passages are of the same message as another (place.go).
 //   - Which passages and claims are the assistant's (assistant.go).
 //

@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -83,12 +82,7 @@ const traceStart = "\xc4\xa7\x7a\xce"
 // Traces is the range of the traces of a conversation, whose passages have subjects like this one.
 func Traces(subject string) assertion.HashPrefix {
 	sum := sha256.Sum256([]byte(strings.TrimRight(subject, "0123456789")))
-	var p assertion.HashPrefix
-	copy(p.Last[:], bytes.Repeat([]byte{0xff}, len(p.Last)))
-	start := append([]byte(traceStart), sum[:6]...)
-	copy(p.First[:], start)
-	copy(p.Last[:], start)
-	return p
+	return rangeOf(append([]byte(traceStart), sum[:6]...))
 }
 
 // TraceOf returns the trace of a claim, if that is a passage of a conversation.

@@ -18,6 +18,9 @@ func PlaceOf(subject string) (text string, number int, ok bool) {
 	return text, number, err == nil
 }
 
+// ScopeOf returns the scope that the subject of a passage begins with.
+func ScopeOf(subject string) string { return subject[:max(0, strings.LastIndex(subject, "text:"))] }
+
 // InMessageAt reports whether a passage is of the text that a subject names, and either has that
 // subject or belongs to the same message as the passage there.
 func InMessageAt(passage *assertion.Assertion, subject string) bool {

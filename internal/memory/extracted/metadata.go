@@ -65,3 +65,8 @@ func field(claim *assertion.Assertion, name string) any {
 	_ = json.Unmarshal(claim.SourceMetadata, &fields) // what is no object has no fields
 	return fields[name]
 }
+
+// ByMemory reports whether the first signer of a claim has stored it with a memory, which names its agent in the metadata.
+func ByMemory(claim *assertion.Assertion) bool {
+	return len(claim.Signatures) > 0 && bytes.Contains(claim.SourceMetadata, []byte(`"agent":"`+claim.Signatures[0].AgentID.Short()+`"`))
+}

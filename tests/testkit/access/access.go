@@ -68,6 +68,7 @@ func Expected() map[string]auth.Access {
 		"POST /v1/texts/prepare":         auth.Read,
 		"POST /v1/texts/extract":         auth.Read,
 		"POST /v1/correct/prepare":       auth.Read,
+		"POST /v1/signers/check":         auth.Read,
 		"POST /v1/forget/prepare":        auth.Read,
 
 		"POST /v1/assert":             auth.Write,

@@ -94,6 +94,7 @@ func TeamRoutes() map[string]Calls {
 		"POST /v1/epoch":                           {Closed},
 		"POST /v1/correct/prepare": {`{"claims":[{"subject":"{subject}","predicate":"price","object":{"type":"Number","value":1},"confidence":1,"source_class":"Expert","source_hash":"1111111111111111111111111111111111111111111111111111111111111111","lifecycle":"Proposed","timestamp":1,"signatures":[]}],"agent_id":"{agent}"}`,
 			`{"claims":[{"subject":"{subject}","predicate":"price","object":{"type":"Number","value":1},"confidence":1,"source_class":"Expert","source_hash":"1111111111111111111111111111111111111111111111111111111111111111","lifecycle":"Proposed","timestamp":1,"signatures":[]}],"corrects":["{passage}"],"agent_id":"{agent}"}`},
+		"POST /v1/signers/check":      {`{"all":true,"agent_id":"{agent}"}`, `{"others":["{passage}"],"agent_id":"{agent}"}`},
 		"POST /v1/forget/prepare":     {`{"all":true,"records":true,"agent_id":"{agent}"}`, `{"passage":"{passage}","records":true,"agent_id":"{agent}"}`, `{"subject":"{subject}","predicate":"price","records":true,"agent_id":"{agent}"}`},
 		"POST /v1/imports":            {`{"steps":[{step}]}`},
 		"POST /v1/imports/{hash}":     {`/v1/imports/{shared} {"action":"note"}`},
