@@ -1,6 +1,7 @@
 """What the SDK adds to the node's rules for chats: its time zone, and what it asks and reports."""
 
 import json
+import re
 import time
 from collections.abc import Iterator
 from datetime import datetime
@@ -8,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from stemedb import Client, Key, Memory
+from stemedb import APIError, Client, Key, Memory
 from stemedb.forgetting import TextRemainsWarning
 
 
@@ -40,14 +41,54 @@ def test_the_model_gets_the_speakers_date(url: str, db: Client, name: str) -> No
     assert dates == [local.date().isoformat(), "2024-03-12", "2024-03-13"]
 
 
-def test_an_erasure_names_the_replies_that_repeat_it(secured: tuple[str, str], name: str) -> None:
+def test_an_erasure_takes_the_replies_and_names_other_mentions(
+    secured: tuple[str, str], name: str
+) -> None:
     url, root = secured
     with Memory(url, key=Key.generate(), scope=name, api_key=root) as memory:
         memory.remember("user", "city", "Graz", "form")
-        reply = memory.remember_text([("assistant", "You live in Graz.")]).passages[0].hash
-        with pytest.warns(TextRemainsWarning, match=f"repeats it in .*#1 .{reply[:12]}"):
-            left = memory.forget("user", "city", erase=True)
-    assert [each.hash for each in left.replies] == [reply]
+        memory.remember_text([("assistant", "You live in Graz.")])
+        note = memory.remember_text("The train ends in Graz.")
+        with pytest.warns(TextRemainsWarning, match=note.id):
+            assert memory.forget("user", "city", erase=True) == 2
+        assert [each.text for each in memory.recall("Graz")] == ["The train ends in Graz."]
+
+
+@pytest.mark.parametrize("way_on", ["other_facts", "both"])
+def test_an_erasure_stops_for_the_other_facts_of_a_message(
+    secured: tuple[str, str], name: str, way_on: str
+) -> None:
+    url, root = secured
+    facts = {"pin": "7391", "city": "Graz"}
+    claims = [{"subject": "user", "predicate": p, "value": v, "quote": v} for p, v in facts.items()]
+    with Memory(url, key=Key.generate(), scope=name, api_key=root) as memory:
+        memory.remember("user", "pet", "cat", "form")
+        memory.remember_text([("user", "I am in Graz, my PIN is 7391.")], model=lambda _: claims)
+        pet, pin, city = (memory.explain("user", each) for each in ("pet", "pin", "city"))
+
+        call = re.escape("forget('user', 'pin', erase=True, other_facts=True)")
+        with pytest.raises(APIError, match=f'"user" "city".*{call}'):
+            memory.forget("user", "pin", erase=True)
+        with pytest.raises(APIError, match="backs_other_facts"):
+            memory.forget([pet, pin], erase=True)
+        assert len(list(memory.client.claims(f"{name}/*"))) == 4
+
+        if way_on == "both":
+            assert memory.forget([pin, city], erase=True) == 3
+        else:
+            assert memory.forget("user", "pin", erase=True, other_facts=True) == 3
+        assert [each["predicate"] for each in memory.client.claims(f"{name}/*")] == ["pet"]
+
+
+def test_an_erased_message_stays_out_of_a_window(secured: tuple[str, str], name: str) -> None:
+    url, root = secured
+    said = ["Hello.", "Hi.", "My code is 4711.", "Noted.", "Rain?", "No.", "Thanks.", "Welcome."]
+    with Memory(url, key=Key.generate(), scope=name, api_key=root) as memory:
+        for end in range(1, len(said) + 1):
+            memory.remember_text(said[:end][-4:], "chat")
+            if end == 5:
+                assert memory.forget(memory.recall("4711"), erase=True) == 2
+        assert "4711" not in str(list(memory.client.claims(f"{name}/*", include="superseded")))
 
 
 @pytest.mark.filterwarnings("ignore::stemedb.forgetting.TextRemainsWarning")

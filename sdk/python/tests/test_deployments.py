@@ -3,12 +3,14 @@
 import asyncio
 import copy
 import gc
+import json
 import pickle
 import ssl
 import threading
 import warnings
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -101,7 +103,7 @@ def test_a_name_with_a_new_key_is_warned_once(url: str, name: str, key: Key) -> 
     assert "replaced nothing" not in str(same)
 
     with pytest.warns(AgentKeyWarning, match=f'"{name}" has the new key {key.agent_id[:12]}'):
-        stored = Memory(url, agent=name, scope=name, key=key).correct("me", "city", "Wels", "mail")
+        stored = Memory(url, agent=name, scope=name, key=key).correct("me", "job", "cook", "mail")
     assert "replaced nothing" in stored["notes"][0]
     assert "STEMEDB_SIGNING_KEY" in stored["notes"][1]
     Memory(url, agent=name, scope=name, key=key).remember("me", "pet", "cat", "chat")
@@ -135,15 +137,48 @@ def test_a_new_key_that_cannot_forget_or_replace_fails(
     monkeypatch.setenv("STEMEDB_KEYRING", str(tmp_path))
     new = Memory(url, agent=agent, scope=name, api_key=secret)
     new.remember("me", "pet", "cat", "chat")
+    moved = {"action": "update", "subject": "me", "predicate": "city"}
+    moved |= {"value": "Porto", "quote": "moved to Porto"}
     for call in (
         lambda: new.remember("me", "city", "Porto", "chat"),
+        lambda: new.correct("me", "city", "Porto", "chat"),
+        lambda: new.correct("me", "city", "Porto", "chat", replaces="Graz"),
+        lambda: new.remember_text("I moved to Porto.", "chat", model=lambda _: [moved]),
         lambda: new.forget("me", "city"),
         lambda: new.forget_text(text),
         new.forget_all,
     ):
         with pytest.raises(LostKeyError, match=f"succeed {old.key.agent_id} {new.key.agent_id}"):
             call()
+        assert new.explain("me", "city").text == "Graz"
     assert [each["predicate"] for each in admin.claims(name + "/me")] == ["city"]
+
+
+def test_a_text_that_is_refused_in_a_later_reply_stores_no_fact(
+    url: str, name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    Memory(url, scope=name).remember("me", "city", "Graz", "form")
+    monkeypatch.setenv("STEMEDB_KEYRING", str(tmp_path))
+    replica, asked = Memory(url, scope=name), []
+
+    def model(messages: Any) -> list[dict[str, str]]:
+        asked.append(shown := str(json.loads(messages[1]["content"])["passages"]))
+        return [
+            {"action": "update", "subject": "me", "predicate": what, "value": value, "quote": value}
+            for what, value in (("pet", "Tortoise"), ("city", "Porto"), ("job", "Baker"))
+            if value in shown
+        ]
+
+    filler = " ".join(f"Day {n} was as calm as the one before." for n in range(300))
+    with pytest.raises(LostKeyError):
+        replica.remember_text(f"I have a Tortoise. {filler} I live in Porto.", model=model)
+    assert len(asked) > 1
+    assert [each["predicate"] for each in replica.client.claims(name + "/me")] == ["city"]
+
+    asked.clear()
+    text = replica.remember_text(f"I have a Tortoise. {filler} I am a Baker.", model=model)
+    assert [each.value for each in text.claims] == ["Tortoise", "Baker"]
+    assert len(asked) == len(set(asked))
 
 
 def test_other_agents_and_writers_do_not_stop_a_memory(url: str, name: str, key: Key) -> None:

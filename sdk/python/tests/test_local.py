@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from nodes import ROOT, STEMEDB, wait_for
-from stemedb import AsyncMemory, FolderWarning, Memory, StemeDBError, TextRemainsWarning
+from stemedb import AsyncMemory, FolderWarning, Memory, StemeDBError
 
 
 @pytest.fixture
@@ -239,9 +239,7 @@ def test_an_erased_message_is_in_no_file_although_it_was_recalled_with(folder: P
     with Memory(path=folder, scope="ann") as memory:
         for words in (said, f"{said} {'And so on. ' * 500}"):
             memory.context(words)
-        text = memory.remember_text([said], "chat", model=lambda _: json.dumps(found))
-        with pytest.warns(TextRemainsWarning, match=f"{text.id}.*forget_text.*whole.*one message"):
-            memory.forget("user", "locker", erase=True)
-        memory.forget_text(text, erase=True)
+        memory.remember_text([said], "chat", model=lambda _: json.dumps(found))
+        memory.forget("user", "locker", erase=True)
     files = [each for each in folder.rglob("*") if each.is_file()]
     assert [each for each in files if b"zebra7731" in each.read_bytes()] == []

@@ -22,7 +22,7 @@ export type { CallOptions } from "./http/transport.js";
 export type { Change } from "./http/watch.js";
 export type { Chain, Followed, Hop } from "./memory/chains.js";
 export type { Candidate, Evidence, Explanation, Fact, SourcedValue } from "./memory/facts.js";
-export type { ForgetOptions, Forgotten, StillStated } from "./memory/forgetting.js";
+export type { ForgetFactOptions, ForgetOptions, Forgotten, StillStated } from "./memory/forgetting.js";
 export { Memory } from "./memory/memory.js";
 export type { ChatModel, Model } from "./memory/model.js";
 export type { ContextOptions, Recalled, RecallFilters, RecallOptions } from "./memory/recall.js";

@@ -1340,7 +1340,7 @@ export interface paths {
         put?: never;
         /**
          * The claims to retract or erase in order to forget something
-         * @description Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. With `records`, the question of a passage selects its whole message. Returns the agent's claims, and what others still state. With `records`, it also returns the unsigned records in their order. Read all pages first, then use `/v1/supersede`, `/v1/assert` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. With `records`, the question of a passage selects its whole message, and erasing a fact also takes its messages. Returns the agent's claims, and what others still state. With `records`, it also returns the unsigned records in their order. Read all pages first, then use `/v1/supersede`, `/v1/assert` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["prepareForget"];
         delete?: never;
@@ -1751,6 +1751,26 @@ export interface paths {
          * @description Finds the questions whose vectors are nearest by cosine, among those of the same length. With words too, the two scores are mixed. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["searchByVector"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/signers/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Whether an agent's lost signing key is in the way
+         * @description A key replaces and retracts only its own claims. Before a memory stores facts, it asks here whether that would leave a claim in place which the same agent has signed with another key. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        post: operations["checkSigner"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3950,6 +3970,8 @@ export interface components {
             messages?: components["schemas"]["ModelMessage"][];
             /** @description Which claims were left out or changed, and why. */
             notes?: string[];
+            /** @description Claims of other signing keys that the reply would replace, join or forget if they were the agent's. Give them to POST /v1/signers/check before you store anything. */
+            outdated?: components["schemas"]["Hash"][];
             /** @description Present if a quotation of the reply is not in the passages, which then count as unread. Store `claims`, and send these messages to the model to have the rest corrected. */
             retry?: components["schemas"]["ModelMessage"][];
             /** @description The JSON `schema` of a reply, for services that have structured output. It comes with `messages` and `retry`. */
@@ -4066,8 +4088,10 @@ export interface components {
             all?: boolean;
             /** @description The next_cursor of the page before. */
             cursor?: string;
-            /** @description Asks for what an erasure must remove: the claims of every agent, withdrawn ones too. */
+            /** @description Asks for what an erasure must remove: the claims of every agent, withdrawn ones too. With `records`, a question also takes the messages that its claims were drawn from, and the assistant's replies that repeat their values. */
             erase?: boolean;
+            /** @description Allows that to erase the other facts from those messages too. Without it, they get backs_other_facts. */
+            other_facts?: boolean;
             /** @description The hash of one passage of a text. It selects that and the claims that were extracted from it. */
             passage?: components["schemas"]["Hash"];
             predicate?: string;
@@ -4093,6 +4117,8 @@ export interface components {
             /** @description There were too many passages to find or list all of those. */
             more_replies?: boolean;
             next_cursor?: string;
+            /** @description Those of `claims` that go only because the request has `other_facts`. */
+            other_facts?: components["schemas"]["Hash"][];
             /** @description The claims that will still say the same: those of other agents and, for a text, those from other sources. */
             others: components["schemas"]["StillStated"][];
             /** @description What the agent has to sign, if the request asks for them. They restore `restores`, store `resumed` and retract `claims`. Read all pages, and then send the records in this order, so that an interrupted attempt can be repeated. An erasure has no retractions, and follows the last record. */
@@ -4105,7 +4131,7 @@ export interface components {
             resumed?: components["schemas"]["ExtractedClaim"][];
             /** @description To be erased with a scope, because they were named by its claims and by no others. */
             sources?: components["schemas"]["Hash"][];
-            /** @description The ids of texts that stay although selected claims were extracted from them, or that have `replies`. */
+            /** @description The ids of texts that stay although selected claims were extracted from them, or that repeat an erased value. */
             texts?: string[];
         };
         /** @description How old the figures of a read are that has set a limit on its wait. */
@@ -6167,6 +6193,31 @@ export interface components {
              */
             version?: 1 | 2;
         };
+        /** @description The body of POST /v1/signers/check. It asks whether a call of a memory would leave something in place only because its agent has stored that with another signing key. */
+        SignerCheckRequest: {
+            /** @description The key that the agent has now. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description Asks about the newest facts in the scope of the request, for a call that does not know yet what it will replace. */
+            all?: boolean;
+            /** @description About to be stored, and have no signatures. They replace what the agent has said for their source. */
+            claims?: components["schemas"]["PreparedAssertion"][];
+            /** @description The agent's name. All memories without one count as one agent. */
+            name?: string;
+            /** @description Claims from the list of that name of POST /v1/forget/prepare. */
+            others?: components["schemas"]["Hash"][];
+            /** @description The claims of that name from POST /v1/texts/extract. */
+            outdated?: components["schemas"]["Hash"][];
+            /** @description Narrows what `updates` replace to one value, in one or more spellings. */
+            replaces?: components["schemas"]["Object"][];
+            /** @description Like `claims`, but replace what the agent has said on their question for any source. */
+            updates?: components["schemas"]["PreparedAssertion"][];
+        };
+        /** @description Answers POST /v1/signers/check. */
+        SignerCheckResponse: {
+            index: number;
+            /** @description Present if the call must not go on. Its reason is other_signer, and it names one of the claims. */
+            lost_key?: components["schemas"]["WhyNot"];
+        };
         /** @description Where a signing key stands in its life cycle. */
         SigningKey: {
             agent_id: components["schemas"]["AgentID"];
@@ -7310,7 +7361,7 @@ export interface operations {
     goldLabels: {
         parameters: {
             query?: {
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -7785,9 +7836,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -7990,9 +8041,9 @@ export interface operations {
     assertion: {
         parameters: {
             query?: {
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -8044,9 +8095,9 @@ export interface operations {
                 kind?: "api_key" | "signing_key" | "member" | "leadership" | "cluster" | "node" | "predicate" | "source" | "alias" | "label" | "seeds" | "decision" | "review" | "overruling" | "breaker" | "export" | "backup" | "restore" | "erasure" | "sign_in";
                 /** @description Only events on this subject, predicate, API key, hash or node, or on those with this prefix if it ends in `*`. */
                 subject?: string;
-                /** @description Only events from this time on: Unix seconds, RFC 3339, or a date or a month in UTC. */
+                /** @description Only events from this time on: Unix seconds after `@`, RFC 3339, or a date, a month or a year in UTC. */
                 since?: string;
-                /** @description Only events up to this time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description Only events up to this time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 until?: string;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
@@ -8093,9 +8144,9 @@ export interface operations {
                 by?: string;
                 /** @description Reads of this agent. */
                 agent_id?: string;
-                /** @description Only reads from this time on: Unix seconds, RFC 3339, or a date or a month in UTC. */
+                /** @description Only reads from this time on: Unix seconds after `@`, RFC 3339, or a date, a month or a year in UTC. */
                 since?: string;
-                /** @description Only reads up to this time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description Only reads up to this time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 until?: string;
                 /** @description Searches the logs of all members, and not only that of this node. That is the default with `subject` or `by`. */
                 all_nodes?: boolean;
@@ -8712,7 +8763,7 @@ export interface operations {
                 newest_row?: string;
                 /** @description Lists the aliases that hold for only this predicate, or with `*` for any one predicate. Without it, only those that hold for all are listed. */
                 predicate?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -8820,7 +8871,7 @@ export interface operations {
     concept: {
         parameters: {
             query?: {
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -9007,9 +9058,9 @@ export interface operations {
                  * @example true
                  */
                 aliases?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -9248,9 +9299,9 @@ export interface operations {
                 predicate?: string;
                 /** @description A part of `by` or `authority`, in any letter case. */
                 by?: string;
-                /** @description Only those stored from then on: Unix seconds, RFC 3339, a date or a month. */
+                /** @description Only those stored from then on: Unix seconds after `@`, RFC 3339, a date, a month or a year. */
                 since?: string;
-                /** @description Only those stored by then. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description Only those stored by then. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 until?: string;
                 /** @description Only those of this log entry. */
                 log_index?: number;
@@ -9429,12 +9480,12 @@ export interface operations {
                  */
                 predicate?: string;
                 /**
-                 * @description Unix seconds, RFC 3339, or a date or a month, which means its start in UTC. It is required, unless `import` or `steps` is given.
+                 * @description Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its start in UTC. It is required, unless `import` or `steps` is given.
                  * @example 2026-01-01T00:00:00Z
                  */
                 from?: string;
                 /**
-                 * @description Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. With `axis=as_of`, a later day is kept. By default now.
+                 * @description Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. With `axis=as_of`, a later day is kept. By default now.
                  * @example 2026-02-01T00:00:00Z
                  */
                 to?: string;
@@ -9632,9 +9683,9 @@ export interface operations {
     readEpoch: {
         parameters: {
             query?: {
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -9798,7 +9849,7 @@ export interface operations {
                  * @example 0
                  */
                 after?: string;
-                /** @description Unix seconds, RFC 3339, a date or a month: starts with what was committed at or after then. Instead of `after`. */
+                /** @description Unix seconds after `@`, RFC 3339, a date, a month or a year: starts with what was committed at or after then. Instead of `after`. */
                 since?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -9916,9 +9967,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -10031,9 +10082,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -10620,9 +10671,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11094,9 +11145,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -11202,9 +11253,9 @@ export interface operations {
                 predicate?: string;
                 /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. recall is value for a memory: repeats of a passage fold into the newest, the assistant's passages come last, and a passage that names an outdated value is marked. context gives lines for a prompt instead of hits, and takes no predicate, status or cursor. */
                 by?: "question" | "value" | "recall" | "context";
-                /** @description Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or later. */
+                /** @description Unix seconds after `@`, RFC 3339, a date, a month or a year: questions with a claim stored then or later. */
                 since?: string;
-                /** @description Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or earlier. */
+                /** @description Unix seconds after `@`, RFC 3339, a date, a month or a year: questions with a claim stored then or earlier. */
                 until?: string;
                 /** @description What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message. */
                 time?: "stored" | "stated";
@@ -11270,9 +11321,9 @@ export interface operations {
                 predicate?: string;
                 /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. recall is value for a memory: repeats of a passage fold into the newest, the assistant's passages come last, and a passage that names an outdated value is marked. context gives lines for a prompt instead of hits, and takes no predicate, status or cursor. */
                 by?: "question" | "value" | "recall" | "context";
-                /** @description Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or later. */
+                /** @description Unix seconds after `@`, RFC 3339, a date, a month or a year: questions with a claim stored then or later. */
                 since?: string;
-                /** @description Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or earlier. */
+                /** @description Unix seconds after `@`, RFC 3339, a date, a month or a year: questions with a claim stored then or earlier. */
                 until?: string;
                 /** @description What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message. */
                 time?: "stored" | "stated";
@@ -11328,6 +11379,50 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["SearchResponse"];
+                };
+            };
+        };
+    };
+    checkSigner: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The agent, and what it is about to do. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "name": "planner",
+                 *       "all": true,
+                 *       "agent_id": "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SignerCheckRequest"];
+            };
+        };
+        responses: {
+            /** @description The lost key, if there is one. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignerCheckResponse"];
                 };
             };
         };
@@ -11449,9 +11544,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -11554,7 +11649,7 @@ export interface operations {
                 limit?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11630,7 +11725,7 @@ export interface operations {
     source: {
         parameters: {
             query?: {
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11959,9 +12054,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -12239,9 +12334,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -12377,9 +12472,9 @@ export interface operations {
                  * @example 8
                  */
                 depth?: number;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -12506,9 +12601,9 @@ export interface operations {
                  * @example nausea_rate
                  */
                 predicate?: string;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -12585,7 +12680,7 @@ export interface operations {
                  * @example skeptic
                  */
                 lens?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -12676,7 +12771,7 @@ export interface operations {
                  * @example 0
                  */
                 after?: string;
-                /** @description Unix seconds, RFC 3339, a date or a month: starts with what was committed at or after then. Instead of `after`. */
+                /** @description Unix seconds after `@`, RFC 3339, a date, a month or a year: starts with what was committed at or after then. Instead of `after`. */
                 since?: string;
                 /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
                 cluster_id?: string;

@@ -59,12 +59,22 @@ test("erasing an update brings back what it replaced", async () => {
   assert.equal((await memory.explain("Noor", "city")).value, "Malmo");
 });
 
-test("erasing a claim warns of the text that still says it", async () => {
+test("erasing a fact takes its message, and stops for the other facts of that", async () => {
   const memory = new Memory({ url, apiKey, scope: "locker" });
-  const model = () => [{ subject: "Noor", predicate: "locker", value: "zebra", quote: "zebra" }];
-  const { id } = await memory.rememberText("My code is zebra.", { model });
+  const fact = (predicate: string, value: string) => ({ subject: "Noor", predicate, value, quote: value });
+  const model = () => [fact("locker", "zebra"), fact("city", "Turku")];
+  await memory.rememberText("My code in Turku is zebra.", { model });
+
+  const call = /"Noor" "city".*forget\("Noor", "locker", { erase: true, otherFacts: true }\)/;
+  await assert.rejects(memory.forget("Noor", "locker", { erase: true }), call);
+  const both = [await memory.explain("Noor", "locker"), await memory.explain("Noor", "city")];
+  await assert.rejects(memory.forget(both.slice(0, 1), { erase: true }), { code: "backs_other_facts" });
+  assert.equal(await memory.forget(both, { erase: true }), 3);
+
+  await memory.rememberText("It is zebra again in Turku.", { model });
+  const { id } = await memory.rememberText("A zebra has escaped.");
   const warned = once(process, "warning");
-  await memory.forget("Noor", "locker", { erase: true });
+  assert.equal(await memory.forget("Noor", "locker", { erase: true, otherFacts: true }), 3);
   assert.match(String(await warned), new RegExp(`TextRemainsWarning.*${id}.*forgetText.*whole.*one message`));
   assert.equal((await memory.recall("zebra", { agent: "me" })).length, 1);
 });

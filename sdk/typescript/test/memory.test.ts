@@ -225,16 +225,39 @@ test("recall returns the value that matched, and context quotes it within a budg
   await assert.rejects(memory.context("willow", { budget: 2 }), /allow \d+ or more/);
 });
 
-test("an unknown option is warned of once, with the right call", async (t) => {
-  const { mock } = t.mock.method(process, "emitWarning", () => {});
-  const memory = memoryOf("default", { userId: "bob" } as object);
-  for (const options of [{ budget: 99 }, { scope: "bob" }, { scope: "bob" }, { count_tokens: 1 }, { limit: 1 }]) {
-    await memory.context("locker", options as object);
-  }
+test("an unknown option is refused, with the right call", async () => {
+  assert.throws(() => memoryOf("default", { userId: "bob" } as object), /userId.*Memory\({ scope/);
 
-  const expected = [/"userId".*Memory\({ scope/, /"scope".*Memory\({ scope/, /countTokens } in context/, /in recall/];
-  assert.equal(mock.callCount(), expected.length);
-  for (const [i, pattern] of expected.entries()) assert.match(String(mock.calls[i]?.arguments[0]), pattern);
+  const memory = memoryOf("default", { scope: "options" });
+  await memory.remember("me", "locker", 12, "chat");
+  const scope = { scope: "bob" } as object;
+  const refusals: [() => Promise<unknown>, RegExp][] = [
+    [() => memory.context("locker", scope), /scope.*Memory\({ scope/],
+    [() => memory.context("locker", { count_tokens: 1 } as object), /countTokens } in context/],
+    [() => memory.context("locker", { limit: 1 } as object), /in recall/],
+    [() => memory.recall("locker", "bob" as never), /as an object/],
+    [() => memory.rememberText("Hello.", scope), /scope/],
+    [() => memory.remember("me", "locker", 13, "chat", scope), /scope/],
+    [() => memory.correct("me", "locker", 13, "chat", scope), /scope/],
+    [() => memory.explain("me", "locker", scope), /scope/],
+    [() => memory.follow("me", ["locker"], scope), /scope/],
+    [() => memory.follow("me", ["locker"], "bob" as never), /as an object/],
+    [() => memory.forget("me", "locker", scope), /scope/],
+    [() => memory.forgetAll({ dryRun: true } as object), /dryRun/],
+  ];
+  for (const [call, message] of refusals) await assert.rejects(call, message);
+  assert.equal((await memory.explain("me", "locker")).text, "12");
+});
+
+test("a text of four digits is a year, and a number is seconds", async () => {
+  const memory = memoryOf("default", { scope: "years" });
+  await memory.remember("tower", "height", 85, "survey", { timestamp: 2000 });
+  await memory.remember("tower", "height", 90, "survey", { timestamp: new Date("2020-01-01") });
+
+  const question = { subject: "years/tower", predicate: "height" };
+  assert.equal((await memory.client.answer({ ...question, as_of: "2024" })).text, "90");
+  assert.equal((await memory.client.answer({ ...question, as_of: new Date(2024_000) })).text, "85");
+  assert.equal((await memory.recall("tower", { until: 2024 })).length, 1);
 });
 
 test("an agent with a new key fails to replace or forget its earlier value", async (t) => {
@@ -244,6 +267,17 @@ test("an agent with a new key fails to replace or forget its earlier value", asy
 
   const memory = memoryOf(scope, { scope });
   await assert.rejects(memory.remember("me", "city", "Porto", "chat"), { code: "other_signer" });
+  await assert.rejects(memory.correct("me", "city", "Porto", "mail"), { code: "other_signer" });
+
+  const pet = { subject: "me", predicate: "pet", value: "cat", quote: "my cat" };
+  const city = { action: "update", subject: "me", predicate: "city", value: "Porto", quote: "to Porto" };
+  const replies = [[pet, { ...city, quote: "misquoted words" }], [city]];
+  const model = () => replies.shift() ?? [];
+  await assert.rejects(memory.rememberText("I took my cat to Porto.", { model }), { code: "other_signer" });
+  assert.deepEqual([(await memory.explain("me", "city")).text, (await memory.explain("me", "pet")).text], ["Graz", ""]);
+
+  replies.push([pet], [city]);
+  assert.equal((await memory.rememberText("I fed my cat.", { model })).claims.length, 1);
   await assert.rejects(memory.forgetAll(), { code: "other_signer" });
 });
 

@@ -146,13 +146,10 @@ test("the model gets the speaker's date and the caller's instructions", async (t
   assert.deepEqual(dates, [local.slice(0, 10), "2024-03-12", "2024-03-13"]);
 });
 
-test("an erasure names the replies that repeat the value", async () => {
+test("an erasure takes the replies that repeat the value", async () => {
   const ada = memoryOf("ada", "echo", { apiKey });
   await ada.remember("user", "city", "Graz", "form");
-  const { passages } = await ada.rememberText([{ role: "assistant", content: "You live in Graz." }]);
-  const { replies = [] } = await ada.forget("user", "city", { erase: true, report: true });
-  assert.deepEqual(
-    replies.map(({ hash }) => hash),
-    [passages[0]?.hash],
-  );
+  await ada.rememberText([{ role: "assistant", content: "You live in Graz." }]);
+  assert.equal(await ada.forget("user", "city", { erase: true }), 2);
+  assert.equal((await ada.recall("Graz")).length, 0);
 });

@@ -1,10 +1,11 @@
 """Stating the claims that a model finds in stored passages."""
 
 import logging
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
 from . import _correction, types
+from ._lost_keys import Identity
 from ._models import _Asker, _CutOffError
 from ._prepare import _prepare
 from ._scope import Scope
@@ -12,6 +13,7 @@ from ._text_result import ExtractedClaim, ForgottenValue, RememberedText, _note_
 from .claim import Claim
 from .client import AsyncClient
 from .entries import Vote
+from .errors import LostKeyError
 from .forgetting import _Plan
 from .keys import Key
 
@@ -28,12 +30,26 @@ class _Extraction:
     scope: Scope
     key: Key
     exact_names: bool
+    identity: Identity
     ask: _Asker
     instructions: str = ""
     prompt_budget: int | None = None
 
-    async def run(self, parts: list[list[str]], result: RememberedText) -> None:
-        """Add the claims of each part to the result."""
+    # A rehearsal stores nothing. It keeps what the model said or raised, by passage and attempt.
+    rehearsal: bool = False
+    replies: dict[tuple[str, int], str | Exception] = field(default_factory=dict)
+
+    async def run(self, groups: list[list[list[str]]], result: RememberedText) -> None:
+        """Add the claims of each part to the result. A failure of the model ends only its group."""
+        # A later reply may be refused for a lost key, so all are checked before one is stored.
+        if any(groups) and await self.identity.has_lost_key():
+            for parts in groups:
+                await replace(self, rehearsal=True)._read(parts, result)
+
+        for parts in groups:
+            await self._read(parts, result)
+
+    async def _read(self, parts: list[list[str]], result: RememberedText) -> None:
         last = 0
         for part in parts:
             first, last = last + 1, last + len(part)
@@ -41,14 +57,18 @@ class _Extraction:
             try:
                 step = await self._consult(part, result)
                 if "malformed" in step:
-                    _leave_unread(result, f"{reply} was malformed: {step['malformed']}")
+                    self._leave_unread(result, f"{reply} was malformed: {step['malformed']}")
                 elif "retry" in step:
-                    _leave_unread(result, f"{reply} has quotations that are not in the text")
+                    self._leave_unread(result, f"{reply} has quotations that are not in the text")
+            except LostKeyError:
+                raise
             except _CutOffError as error:
-                _leave_unread(result, f"{reply} was cut off ({error}); allow the model more tokens")
+                self._leave_unread(
+                    result, f"{reply} was cut off ({error}); allow the model more tokens"
+                )
             except Exception as error:  # whatever a model raises, the caller learns of the text
                 why = f"{type(error).__name__}: {error}"
-                _leave_unread(result, f"the extraction stopped at passage {first}: {why}")
+                self._leave_unread(result, f"the extraction stopped at passage {first}: {why}")
                 return
 
     async def _consult(self, part: list[str], result: RememberedText) -> types.ExtractResponse:
@@ -59,12 +79,18 @@ class _Extraction:
         if self.prompt_budget:
             request["prompt_budget"] = self.prompt_budget
         step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
-        for _ in range(_ATTEMPTS):
+        for attempt in range(_ATTEMPTS):
             messages = step.get("messages") or step.get("retry")
             if not messages:
                 break
-            request["reply"] = await self.ask(messages, step.get("schema"))
+            request["reply"] = await self._reply((part[0], attempt), messages, step.get("schema"))
             step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
+            if outdated := step.get("outdated"):
+                drafts = [each["assertion"] for each in step["claims"]] + step.get("forget", [])
+                await self.identity.check_claims([*map(Claim.from_json, drafts)], outdated)
+            if self.rehearsal:
+                continue
+
             result.notes += [each for each in step.get("notes", []) if each not in result.notes]
             for each in step["claims"]:
                 await self._store_claim(each, result)
@@ -72,6 +98,19 @@ class _Extraction:
             if "malformed" not in step and "retry" not in step:
                 await self._mark_read(part, result)
         return cast(types.ExtractResponse, step)
+
+    async def _reply(self, asked: tuple[str, int], messages: Any, schema: Any) -> str:
+        """Ask the model, unless a rehearsal has."""
+        if asked not in self.replies:
+            try:
+                self.replies[asked] = await self.ask(messages, schema)
+            except Exception as error:
+                self.replies[asked] = error
+
+        reply = self.replies[asked]
+        if isinstance(reply, Exception):
+            raise reply
+        return reply
 
     async def _forget(self, drafts: list[dict[str, Any]], result: RememberedText) -> None:
         """Carry out people's requests. All are stored first, so a later call can finish them."""
@@ -130,8 +169,10 @@ class _Extraction:
             )
         )
 
+    def _leave_unread(self, result: RememberedText, why: str) -> None:
+        if self.rehearsal:
+            return
 
-def _leave_unread(result: RememberedText, why: str) -> None:
-    result.notes.append(why)
-    result.complete = False
-    _log.warning("the model has not read all of the text %s: %s", result.id, why)
+        result.notes.append(why)
+        result.complete = False
+        _log.warning("the model has not read all of the text %s: %s", result.id, why)

@@ -45,7 +45,7 @@ class Introduction:
 
     async def _state_name(self, client: AsyncClient, key: Key) -> str:
         subject, me = f"agent:{key.agent_id}", key.agent_id[:12]
-        own = await names_of(client, subject)
+        own = await _names_of(client, subject)
         if own.get(key.agent_id) == self._name:
             return ""
         if own:
@@ -53,7 +53,7 @@ class Introduction:
                 f'agent "{self._name}" signs with the key {me} of agent "{own[key.agent_id]}", '
                 "so the two count as one; give each a key of its own"
             )
-        names = {} if self._private else await names_of(client, "agent:*")
+        names = {} if self._private else await _names_of(client, "agent:*")
         claim = Claim(subject, "name", self._name, subject, confidence=0.8)
         await client.assert_claim(claim.sign(key))
         others = [each for each in names if names[each] == self._name and each != key.agent_id]
@@ -66,7 +66,7 @@ class Introduction:
         )
 
 
-async def names_of(client: AsyncClient, subject: str) -> dict[str, str]:
+async def _names_of(client: AsyncClient, subject: str) -> dict[str, str]:
     """Return the newest name of each agent, by its id."""
     names, read = dict[str, str](), 0
     async with aclosing(client._claims(subject, "name", {"aliases": False})) as claims:

@@ -1,58 +1,68 @@
-"""Noticing that claims which a memory cannot replace or forget are its agent's, by another key."""
+"""Asking the node whether claims that a memory cannot replace or forget are its own agent's."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Any
 
-from ._introduction import names_of
+from ._prepare import _prepare
+from .claim import Claim
 from .client import AsyncClient
 from .errors import APIError, LostKeyError
-from .keys import KEY_VARIABLE
+from .forgetting import StillStated
+from .keys import Key
 
 _NOBODY = "0" * 64  # the agent of a decision
+_MAX_SHOWN = 100  # claims of any size fit into one request
+_MAX_SIGNERS = 1000
+_NOTHING_STORED = "no fact was stored, because the earlier value would stay"
 
 
 @dataclass(frozen=True)
 class Identity:
-    """What tells an agent's claims from those of other agents."""
+    """What tells an agent's claims from those of other agents. The client keeps to its scope."""
 
     client: AsyncClient
-    agent_id: str
+    key: Key
     # It is "" for the default agent. None stands for an agent that is known only by a given key.
     name: str | None
 
-    async def check(self, claims: Iterable[tuple[str, str]], problem: str) -> None:
-        """Raise LostKeyError if one of some claims, each a signer and a hash, is this agent's."""
-        if self.name is None:
-            return
+    async def check_claims(self, claims: Sequence[Claim], outdated: Sequence[str] = ()) -> None:
+        """Raise LostKeyError unless some claims can replace what the agent said before."""
+        await self._check(_NOTHING_STORED, claims=_unsigned(claims), outdated=outdated)
 
-        for signer, claim in dict(claims).items():
-            if signer in (self.agent_id, _NOBODY) or not await self._is_same_agent(signer, claim):
-                continue
-            if await self._succeeds(signer):
-                continue
-            raise LostKeyError(
-                f"{problem}: this agent has stored the claim {claim[:12]} with another signing "
-                f"key. Give it that key again, and keep it in a keyring or in {KEY_VARIABLE}. "
-                "If the key is lost, have an administrator run "
-                f"`stemectl keys signing-keys succeed {signer} {self.agent_id}`, and call again. "
-                "If it is another agent's, give each agent a name and a source of its own"
+    async def check_correction(self, claims: Sequence[Claim], replaces: object) -> None:
+        """Like `check_claims`, for what it said for any source."""
+        await self._check(_NOTHING_STORED, updates=_unsigned(claims), replaces=replaces)
+
+    async def check_forgotten(self, others: Sequence[StillStated]) -> None:
+        """Raise LostKeyError if some of what is still stated is this agent's."""
+        by_signer = {each.agent_id: each.hash for each in others if each.agent_id != _NOBODY}
+        if by_signer:
+            await self._check(
+                "not all of it is forgotten", others=[*by_signer.values()][:_MAX_SIGNERS]
             )
 
-    async def _is_same_agent(self, signer: str, claim: str) -> bool:
-        """Agents go by their names. Where there are none, all memories count as one agent."""
+    async def has_lost_key(self) -> bool:
+        """Whether the scope has facts that this agent has signed with another key."""
+        return await self._ask({"all": True}) is not None
+
+    async def _check(self, problem: str, **request: object) -> None:
+        if why := await self._ask(request):
+            raise LostKeyError(f"{problem}: {why['detail']}; {why['fix']}")
+
+    async def _ask(self, request: dict[str, object]) -> Any:
+        if self.name is None:
+            return None
+
+        body = {name: value for name, value in {**request, "name": self.name}.items() if value}
         try:
-            name = (await names_of(self.client, f"agent:{signer}")).get(signer, "")
+            checked = await _prepare(self.client, "/v1/signers/check", self.key, body)
         except APIError as error:
-            if error.code != "out_of_scope":  # a restricted API key neither reads nor states names
+            if error.code != "route_not_found":  # a node of 0.10 cannot tell
                 raise
-        else:
-            if name or self.name:
-                return name == self.name
+            return None
+        return checked.get("lost_key")
 
-        metadata = (await self.client.get(claim)).get("source_metadata")
-        return isinstance(metadata, Mapping) and metadata.get("agent") == signer[:12]
 
-    async def _succeeds(self, signer: str) -> bool:
-        page = await self.client.request("GET", "/v1/signing-keys", agent_id=self.agent_id)
-        line = [key["agent_id"] for key in page["keys"]]  # from the first to the last
-        return signer in line and self.agent_id not in line[: line.index(signer)]
+def _unsigned(claims: Sequence[Claim]) -> list[dict[str, Any]]:
+    return [{**each._fields, "signatures": []} for each in claims[:_MAX_SHOWN]]

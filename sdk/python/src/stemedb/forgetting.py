@@ -1,8 +1,9 @@
 """Retracting or erasing a value, a question, a text or a scope, as the node has planned it."""
 
 import warnings
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
 from typing import Any, Self, cast
 
 from . import types
@@ -19,11 +20,12 @@ from .values import Value
 
 _MAX_ERASED = 500  # by one request
 _SHOWN_OTHERS = 10
+_BACKS_OTHER_FACTS = "backs_other_facts"
 _BROUGHT_BACK = "the text that had outdated it was forgotten"
 
 
 class TextRemainsWarning(UserWarning):
-    """Claims were erased, but the text that they were drawn from still says the same."""
+    """Claims were erased, but another message or text still has their value."""
 
 
 @dataclass(frozen=True)
@@ -146,6 +148,12 @@ class _Plan:
     claims: list[str]
     sources: list[str]
     left: Forgotten
+    other_facts: set[str] = field(default_factory=set)  # of `claims`, which share a message
+
+    @property
+    def asked(self) -> set[str]:
+        """The claims that go for the sake of the request itself."""
+        return set(self.claims) - self.other_facts
 
     @classmethod
     async def of(
@@ -163,7 +171,7 @@ class _Plan:
                 steps.setdefault(record["superseded"], _Step.of(record))
             pages.append(page)
         others = _stated(scope, [each for page in pages for each in page["others"]])
-        claims = [each for page in pages for each in page["claims"]]
+        claims = list(dict.fromkeys(each for page in pages for each in page["claims"]))
         sources = {each for page in pages for each in page.get("sources", ())}
         texts = {each for page in pages for each in page.get("texts", ())}
         left = Forgotten(len(claims), others, sorted(texts))
@@ -173,7 +181,8 @@ class _Plan:
         replies = {r["hash"]: r["subject"] for page in pages for r in page.get("replies", ())}
         left.replies = [Reply(each, subject) for each, subject in replies.items()]
         left.more_replies = any(page.get("more_replies") for page in pages)
-        return cls(erase, list(steps.values()), claims, sorted(sources), left)
+        other_facts = {each for page in pages for each in page.get("other_facts", ())}
+        return cls(erase, list(steps.values()), claims, sorted(sources), left, other_facts)
 
     @classmethod
     async def of_edits(cls, client: AsyncClient, scope: Scope, text: types.TextResponse) -> Self:
@@ -209,6 +218,18 @@ class _Plan:
             )
             problem = "; ".join([problem, *self.left._reply_notes()])
             warnings.warn(problem, TextRemainsWarning, stacklevel=1)
+
+
+@contextmanager
+def _advising(call: str) -> Iterator[None]:
+    """Give the call that goes on in the refusal of an erasure that would take other facts."""
+    try:
+        yield
+    except APIError as error:
+        if error.code != _BACKS_OTHER_FACTS:
+            raise
+        problem = {**error.problem, "fix": f"to erase them all, call {call}"}
+        raise APIError(problem, error.url) from None
 
 
 def _stated(scope: Scope, listed: Sequence[types.StillStated]) -> list[StillStated]:

@@ -18,9 +18,9 @@ from .chains import Followed, _followed
 from .claim import Claim, ClaimOptions
 from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
-from .errors import InvalidError
+from .errors import APIError, InvalidError
 from .facts import _PASSAGE, Explanation, Fact, Remembered, _explanation, _show
-from .forgetting import Forgotten, _Plan, _together
+from .forgetting import _BACKS_OTHER_FACTS, Forgotten, _advising, _Plan, _together
 from .keys import Key, _key_of_environment, default_key
 from .options import Connection, Read
 from .recall import Recalled, RecallFilters, _context, _recall
@@ -125,7 +125,7 @@ class AsyncMemory:
     @property
     def _identity(self) -> Identity:
         name = None if self._known_by_key else self._introduction.name
-        return Identity(self.client, self.key.agent_id, name)
+        return Identity(self._inside, self.key, name)
 
     async def remember(
         self,
@@ -140,11 +140,13 @@ class AsyncMemory:
         This replaces what this agent said before for that source, and a value that it has drawn
         from the assistant's words. What others said stays. If the answer's `status` is
         quarantined, a claim is hidden until somebody reviews it. If `counts` is False, `notes`
-        says why. If the agent's earlier value stays because another key has signed it, that is a
-        LostKeyError.
+        says why. If the agent's earlier value would stay because another key has signed it, that
+        is a LostKeyError, and nothing is stored.
         """
         names = await self._names(subject, predicate, source)
         claims = self._claims(names, value, options)
+        await self._identity.check_claims(claims)
+
         dated = options.get("timestamp") is not None
         word = LastWord(self._inside, self.key, claims, isinstance(value, list | tuple), dated)
         answer = await word.store()
@@ -185,7 +187,8 @@ class AsyncMemory:
         If there was nothing to replace, the value is stored all the same.
         Class and confidence default to those of the agent's last claim from this source.
         Unless you give a period, that of the replaced value is kept, and one that has ended only
-        with `replaces`. A correction that cannot count withdraws nothing.
+        with `replaces`. A correction that cannot count withdraws nothing. A LostKeyError is as in
+        `remember`.
         """
         names = await self._names(subject, predicate, source)
         given = self._claims(names, value, options)
@@ -197,6 +200,7 @@ class AsyncMemory:
         if replaces is not None:
             choices["replaces"] = [object_of(self._scope.stored_value(replaces))]
         plan = await _correction.plan(self._inside, self.key, given, **choices)
+        await self._identity.check_correction(plan.claims or given, choices.get("replaces"))
         if replaces is not None and not plan.claims:
             current = ", ".join(self._statements(plan.response.get("current", ()))) or "none"
             detail = f"{_show(replaces)} is not one of the agent's current values: {current}"
@@ -253,13 +257,14 @@ class AsyncMemory:
         the claims that it finds. The text is kept whatever the model does. The default is the model
         of this memory, and False asks none. Your `instructions` are added to those for the model.
         Without them, a prompt has at most `prompt_budget` tokens, by default 3,200.
+        After a LostKeyError, the text is stored, but none of its facts.
         """
         if model is None:
             model = self._model
         elif model is False:
             model = None
         author = (self._inside, self._scope, self.key, self._exact_names)
-        writer = _Writer(*author, instructions, prompt_budget, _turn or _Turn())
+        writer = _Writer(*author, self._identity, instructions, prompt_budget, _turn or _Turn())
         names = {"source": source, "source_class": source_class, "conversation": conversation}
         result = await writer.remember(text, timestamp, model, {**names, "append": append})
         result.notes += await self._introduction.make(self.client, self.key)
@@ -273,6 +278,7 @@ class AsyncMemory:
         value: Value | None = None,
         reason: str = "",
         erase: bool = False,
+        other_facts: bool = False,
     ) -> Forgotten:
         """Retract this agent's claims on the question, or only those with `value`, and count them.
 
@@ -282,9 +288,12 @@ class AsyncMemory:
         The third positional argument is the reason. The history keeps the claims, unless `erase`
         removes those of every agent for good, which needs an admin API key. If the agent's own
         claims stay because another key has signed them, that is a LostKeyError.
+
+        Erasing a fact also erases its messages, and the replies that repeat its value. If those
+        back other facts, it fails with the code backs_other_facts, unless `other_facts` is set.
         """
         if not isinstance(subject, str) and predicate is None:
-            return await self._forget_recalled(subject, value, reason, erase)
+            return await self._forget_recalled(subject, value, reason, erase, other_facts)
         if not isinstance(subject, str) or predicate is None:
             raise TypeError("give a subject and a predicate, or results of recall and reason=...")
         if because and (reason or len(because) > 1 or not isinstance(because[0], str)):
@@ -294,10 +303,15 @@ class AsyncMemory:
         what: dict[str, object] = {"subject": question[0], "predicate": question[1]}
         if value is not None:
             what["value"] = object_of(self._scope.stored_value(value))
-        plan = await self._plan(what, erase)
+        if other_facts:
+            what["other_facts"] = True
+
+        arguments = f"{subject!r}, {predicate!r}" + ("" if value is None else f", value={value!r}")
+        with _advising(f"forget({arguments}, erase=True, other_facts=True)"):
+            plan = await self._plan(what, erase)
         if because and reason.strip() and value is None and len(plan.claims) > 1:
-            meant = await self._plan({**what, "value": object_of(reason)}, erase)
-            if 0 < len(meant.claims) < len(plan.claims):
+            meant = await self._plan_despite_others({**what, "value": object_of(reason)}, erase)
+            if 0 < len(meant.asked) < len(plan.asked):
                 raise TypeError(
                     f"the third argument is the reason, but {reason!r} is one of the values; "
                     f"write value={reason!r} to forget only that, or reason={reason!r} for all"
@@ -305,15 +319,47 @@ class AsyncMemory:
         return await self._carry_out(plan, reason)
 
     async def _forget_recalled(
-        self, recalled: Fact | Iterable[Fact], value: Value | None, reason: str, erase: bool
+        self,
+        recalled: Fact | Iterable[Fact],
+        value: Value | None,
+        reason: str,
+        erase: bool,
+        other_facts: bool,
     ) -> Forgotten:
         if value is not None:
             raise TypeError("a result of recall takes no value; give its subject and predicate")
+
+        requests = selections(self._scope, recalled)
+        if other_facts:
+            requests = [{**what, "other_facts": True} for what in requests]
+        elif erase:
+            requests = await self._allow_each_other(requests)
+
         done = []
-        for what in selections(self._scope, recalled):
+        for what in requests:
             done.append(await self._plan(what, erase))
             await done[-1].carry_out(self.client, self.key, reason)
         return await self._check_forgotten(_together(done), erase)
+
+    async def _allow_each_other(self, requests: list[dict[str, object]]) -> list[dict[str, object]]:
+        """Stop before the first of some erasures if one takes a fact that none of them asks for."""
+        plans = [await self._plan_despite_others(what, erase=True) for what in requests]
+        asked = {claim for plan in plans for claim in plan.asked}
+        for what, plan in zip(requests, plans, strict=True):
+            if not plan.other_facts <= asked:
+                with _advising("forget(found, erase=True, other_facts=True)"):
+                    await self._plan(what, erase=True)  # for the node's refusal
+            elif plan.other_facts:
+                what["other_facts"] = True
+        return requests
+
+    async def _plan_despite_others(self, what: Mapping[str, object], erase: bool) -> _Plan:
+        try:
+            return await self._plan(what, erase)
+        except APIError as error:
+            if error.code != _BACKS_OTHER_FACTS:
+                raise
+        return await self._plan({**what, "other_facts": True}, erase)
 
     async def forget_text(
         self, text: RememberedText | str, reason: str = "", *, erase: bool = False
@@ -337,8 +383,7 @@ class AsyncMemory:
 
     async def _check_forgotten(self, forgotten: Forgotten, erased: bool) -> Forgotten:
         if not erased:  # an erasure takes the claims of every key
-            left = [(each.agent_id, each.hash) for each in forgotten.others]
-            await self._identity.check(left, "not all of it is forgotten")
+            await self._identity.check_forgotten(forgotten.others)
         return forgotten
 
     async def recall(
@@ -451,9 +496,6 @@ class AsyncMemory:
             if each["hash"] not in named
         ]
         why = answer.get("why_not")
-        if why and why["reason"] == "other_signer":
-            left = [(each["agent_id"], each["hash"]) for each in why.get("claims", ())]
-            await self._identity.check(left, "the value is stored, but the earlier one stays")
         if why and why["reason"] != "later_date":
             names.notes.append(f"{why['detail']}; {why['fix']}")
         if notes := names.notes + replaced + await self._introduction.make(self.client, self.key):

@@ -10,6 +10,7 @@ from typing import cast
 from . import _normalize, types
 from ._extraction import _Extraction
 from ._history import plain_history
+from ._lost_keys import Identity
 from ._models import ChatModel, Model, _asker
 from ._prepare import _prepare
 from ._scope import Scope
@@ -70,6 +71,7 @@ class _Writer:
     scope: Scope
     key: Key
     exact_names: bool
+    identity: Identity
     instructions: str = ""
     prompt_budget: int | None = None
     turn: _Turn = field(default_factory=_Turn)
@@ -93,10 +95,9 @@ class _Writer:
         await self._store_passages(prepared, result)
         await edits.carry_out(self.client, self.key, "the message was edited")
         if ask is not None:
-            author = (self.client, self.scope, self.key, self.exact_names)
+            author = (self.client, self.scope, self.key, self.exact_names, self.identity)
             extraction = _Extraction(*author, ask, self.instructions, self.prompt_budget)
-            for parts in self.turn.parts_to_read(prepared):
-                await extraction.run(parts, result)
+            await extraction.run(self.turn.parts_to_read(prepared), result)
         return result
 
     async def _prepare(self, request: dict[str, object], time: object) -> types.TextResponse:

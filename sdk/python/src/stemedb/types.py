@@ -1752,6 +1752,7 @@ class ForgetRequest(TypedDict):
     passage: NotRequired[Hash]
     all: NotRequired[bool]
     erase: NotRequired[bool]
+    other_facts: NotRequired[bool]
     records: NotRequired[bool]
     cursor: NotRequired[str]
 
@@ -2191,6 +2192,22 @@ class Side(TypedDict):
     support: float
     voices: int
     tiers: list[TierSupport]
+
+
+class SignerCheckRequest(TypedDict):
+    agent_id: AgentID
+    name: NotRequired[str]
+    claims: NotRequired[list[PreparedAssertion]]
+    updates: NotRequired[list[PreparedAssertion]]
+    replaces: NotRequired[list[Object]]
+    outdated: NotRequired[list[Hash]]
+    others: NotRequired[list[Hash]]
+    all: NotRequired[bool]
+
+
+class SignerCheckResponse(TypedDict):
+    lost_key: NotRequired[WhyNot]
+    index: int
 
 
 class SkepticClaim(TypedDict):
@@ -2654,6 +2671,7 @@ class ForgetRecord(TypedDict):
 class ForgetResponse(TypedDict):
     records: NotRequired[list[ForgetRecord]]
     claims: list[Hash]
+    other_facts: NotRequired[list[Hash]]
     sources: NotRequired[list[Hash]]
     restores: NotRequired[list[Hash]]
     resumed: NotRequired[list[ExtractedClaim]]
@@ -3074,6 +3092,7 @@ class ExtractResponse(TypedDict):
     malformed: NotRequired[str]
     claims: list[ExtractedClaim]
     forget: NotRequired[list[PreparedAssertion]]
+    outdated: NotRequired[list[Hash]]
     notes: NotRequired[list[str]]
     index: int
 

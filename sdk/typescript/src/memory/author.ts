@@ -7,5 +7,7 @@ export interface Author {
   client: Client;
   scope: Scope;
   key: Signer;
+  /** It is empty for the default agent, and missing for an agent that is known only by a given key. */
+  name?: string;
   exactNames: boolean;
 }

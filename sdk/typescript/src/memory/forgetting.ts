@@ -1,6 +1,6 @@
 // Retracting or erasing a value, a question, a text or a scope, as the node has planned it.
 import { warn } from "#platform";
-import { StemeDBError } from "../errors.js";
+import { ApiError, StemeDBError } from "../errors.js";
 import { encodeClaim } from "../signing/claim.js";
 import { cosign, signSupersession } from "../signing/sign.js";
 import type { Value } from "../signing/value.js";
@@ -13,6 +13,11 @@ export interface ForgetOptions {
   reason?: string;
   /** Removes the matching claims of every agent for good, withdrawn ones too. Needs an admin API key. */
   erase?: boolean;
+}
+
+export interface ForgetFactOptions extends ForgetOptions {
+  /** Lets `erase` take the other facts of the messages that it erases. Without it, they fail it with `backs_other_facts`. */
+  otherFacts?: boolean;
 }
 
 /** A claim that still says what was forgotten. */
@@ -52,16 +57,23 @@ const BROUGHT_BACK = "the text that had outdated it was forgotten";
 /** A checked record, without the claims that only the check needs. */
 type Step = Omit<Schemas["ForgetRecord"], "claim" | "cause">;
 
-/** Adds the hashes of the claims that it has forgotten to `gone`, and the subjects of retracted passages to `passages`. */
-export async function forget(
-  author: Author,
-  what: Omit<Schemas["ForgetRequest"], "agent_id">,
-  { reason, erase }: ForgetOptions,
-  gone = new Set<string>(),
-  passages: string[] = [],
-): Promise<Forgotten> {
-  const { client, scope, key } = author;
-  const request = { ...what, erase, records: true, agent_id: key.agentId };
+/** What to forget. */
+export type Selection = Omit<Schemas["ForgetRequest"], "agent_id">;
+
+export const backsOtherFacts = (error: unknown): error is ApiError =>
+  error instanceof ApiError && error.code === "backs_other_facts";
+
+/** Returns a handler that gives the call which goes on in the refusal of an erasure that would take other facts. */
+export function advising(call: string): (error: unknown) => never {
+  return (error) => {
+    if (!backsOtherFacts(error)) throw error;
+    throw new ApiError({ ...error.problem, fix: `to erase them all, call ${call}` }, error.endpoint);
+  };
+}
+
+/** Reads and checks all pages of the node's plan. It adds the subjects of retracted passages to `passages`. */
+export async function readPlan({ client, scope, key }: Author, what: Selection, passages: string[] = []) {
+  const request = { ...what, records: true, agent_id: key.agentId };
   const checker = new Checker(client, scope, request);
   const pages: Schemas["ForgetResponse"][] = [];
   const steps = new Map<string, Step>();
@@ -75,6 +87,19 @@ export async function forget(
     }
     pages.push({ ...page, records: [] });
   } while (pages.at(-1)?.next_cursor);
+  return { pages, steps };
+}
+
+/** Adds the hashes of the claims that it has forgotten to `gone`, and the subjects of retracted passages to `passages`. */
+export async function forget(
+  author: Author,
+  what: Selection,
+  { reason, erase }: ForgetOptions,
+  gone = new Set<string>(),
+  passages: string[] = [],
+): Promise<Forgotten> {
+  const { client, scope } = author;
+  const { pages, steps } = await readPlan(author, { ...what, erase }, passages);
   const all = (name: "claims" | "sources" | "texts") => [...new Set(pages.flatMap((page) => page[name] ?? []))];
 
   const claims = all("claims");

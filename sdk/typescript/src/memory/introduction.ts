@@ -67,7 +67,7 @@ export class Introduction {
 }
 
 /** The newest name of each agent, by its id. */
-export async function namesOf(client: Client, subjects: string): Promise<Map<string, string>> {
+async function namesOf(client: Client, subjects: string): Promise<Map<string, string>> {
   const names = new Map<string, string>();
   let read = 0;
   const query = { subject: subjects, predicate: "name", aliases: false };

@@ -1,54 +1,66 @@
-// Noticing that claims which a memory cannot replace or forget are its agent's, by another key.
-import type { Client } from "../client.js";
+// Asking the node whether claims that a memory cannot replace or forget are its own agent's.
 import { ApiError, StemeDBError } from "../errors.js";
-import { namesOf } from "./introduction.js";
+import type { Claim } from "../signing/claim.js";
+import type { Schemas } from "../types.js";
+import type { Author } from "./author.js";
 
-/** What tells an agent's claims from those of other agents. */
-export interface Identity {
-  client: Client;
-  agentId: string;
-  /** It is empty for the default agent, and missing for an agent that is known only by a given key. */
-  name?: string;
-}
+type Request = Omit<Schemas["SignerCheckRequest"], "agent_id">;
 
 /** The agent of a decision. */
 const NOBODY = "0".repeat(64);
+/** So many claims of any size fit into one request. */
+const MAX_SHOWN = 100;
+const MAX_SIGNERS = 1000;
+const NOTHING_STORED = "no fact was stored, because the earlier value would stay";
 
-/** Throws an error with the code `other_signer` if one of some claims is this agent's. */
-export async function checkLostKeys(
-  me: Identity,
-  claims: readonly { agent_id: string; hash: string }[],
-  problem: string,
+/** Throws an error with the code `other_signer` unless some claims can replace what the agent said before. */
+export function checkClaims(author: Author, claims: readonly object[], outdated?: string[]): Promise<void> {
+  return check(author, NOTHING_STORED, { claims: unsigned(claims), outdated });
+}
+
+/** Like `checkClaims`, for what it said for any source. */
+export function checkCorrection(
+  author: Author,
+  claims: readonly Claim[],
+  replaces: Request["replaces"],
 ): Promise<void> {
-  if (me.name === undefined) return;
+  return check(author, NOTHING_STORED, { updates: unsigned(claims), replaces });
+}
 
-  for (const [signer, claim] of new Map(claims.map(({ agent_id, hash }) => [agent_id, hash]))) {
-    if (signer === me.agentId || signer === NOBODY || !(await isSameAgent(me, signer, claim))) continue;
-    if (await succeeds(me, signer)) continue;
-    throw new StemeDBError(
-      "other_signer",
-      `${problem}: this agent has stored the claim ${claim.slice(0, 12)} with another signing key. ` +
-        "Give it that key again, and keep it in a keyring or in STEMEDB_SIGNING_KEY. If the key is lost, " +
-        `have an administrator run \`stemectl keys signing-keys succeed ${signer} ${me.agentId}\`, and call again. ` +
-        "If it is another agent's, give each agent a name and a source of its own",
-    );
+/** Throws that error if some of what is still stated is this agent's. */
+export async function checkForgotten(author: Author, stated: readonly { agent_id: string; hash: string }[]) {
+  const bySigner = new Map(stated.map(({ agent_id, hash }) => [agent_id, hash]));
+  bySigner.delete(NOBODY);
+
+  const others = [...bySigner.values()].slice(0, MAX_SIGNERS);
+  if (others.length > 0) await check(author, "not all of it is forgotten", { others });
+}
+
+/** Whether the scope has facts that this agent has signed with another key. */
+export async function hasLostKey(author: Author): Promise<boolean> {
+  return (await ask(author, { all: true })) !== undefined;
+}
+
+async function check(author: Author, problem: string, request: Request): Promise<void> {
+  const why = await ask(author, request);
+  if (why) throw new StemeDBError("other_signer", `${problem}: ${why.detail}; ${why.fix}`);
+}
+
+async function ask({ client, key, name }: Author, request: Request): Promise<Schemas["WhyNot"] | undefined> {
+  if (name === undefined) return undefined;
+
+  try {
+    const body = { ...request, name, agent_id: key.agentId };
+    return (await client.request("post", "/v1/signers/check", { body })).lost_key;
+  } catch (error) {
+    if (error instanceof ApiError && error.code === "route_not_found") return undefined; // a node of 0.10 cannot tell
+    throw error;
   }
 }
 
-/** Agents go by their names. Where there are none, all memories count as one agent. */
-async function isSameAgent(me: Identity, signer: string, claim: string): Promise<boolean> {
-  const names = await namesOf(me.client, `agent:${signer}`).catch((error) => {
-    // A restricted API key neither reads nor states names.
-    if (!(error instanceof ApiError && error.code === "out_of_scope")) throw error;
+function unsigned(claims: readonly object[]): Request["claims"] {
+  return claims.slice(0, MAX_SHOWN).map((claim) => {
+    const { source: _name, ...content } = claim as Schemas["PreparedAssertion"] & { source?: string };
+    return { ...content, signatures: [] };
   });
-  if (names && (names.has(signer) || me.name)) return names.get(signer) === me.name;
-
-  const { source_metadata } = await me.client.get(claim);
-  return Object(source_metadata).agent === signer.slice(0, 12);
-}
-
-async function succeeds({ client, agentId }: Identity, signer: string): Promise<boolean> {
-  const { keys } = await client.request("get", "/v1/signing-keys", { query: { agent_id: agentId } });
-  const line = keys.map((key) => key.agent_id); // from the first to the last
-  return line.includes(signer) && !line.slice(0, line.indexOf(signer)).includes(agentId);
 }

@@ -1,7 +1,7 @@
 import { defaultKey, PrivateNode, setting } from "#platform";
 import { Client } from "../client.js";
 import { type NamedClaim, planCorrection } from "../http/correction.js";
-import { refuse } from "../signing/fields.js";
+import { isObject, refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
 import { markList } from "../signing/list.js";
 import { signClaim, signSupersession, unixSeconds } from "../signing/sign.js";
@@ -11,10 +11,10 @@ import type { Author } from "./author.js";
 import { Followed } from "./chains.js";
 import { Explanation, type Fact, PASSAGE, show } from "./facts.js";
 import { forgetRecalled } from "./forget-recalled.js";
-import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
+import { advising, type ForgetFactOptions, type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { storeLastWord } from "./last-word.js";
-import { checkLostKeys, type Identity } from "./lost-keys.js";
+import { checkClaims, checkCorrection, checkForgotten } from "./lost-keys.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
 import { checkOptions } from "./options.js";
 import { type ContextOptions, context, type Recalled, type RecallOptions, recall } from "./recall.js";
@@ -30,7 +30,7 @@ interface Names {
   notes: string[];
 }
 
-type ForgetArguments = ForgetOptions & { value?: Value; report?: boolean };
+type ForgetArguments = ForgetFactOptions & { value?: Value; report?: boolean };
 
 const NOTHING_REPLACED =
   "this replaced nothing: the agent's key has no other claim on the question, and the claims of other keys stay";
@@ -51,9 +51,9 @@ export class Memory {
 
   /** @param options the options, or just the URL */
   constructor(options: MemoryOptions | string = {}) {
-    checkOptions("new Memory", options);
-    const { url, path, agent, key, scope, exactNames, model, ...connection } =
-      typeof options === "string" ? { url: options } : options;
+    const given: MemoryOptions = typeof options === "string" ? { url: options } : options;
+    checkOptions("new Memory", given);
+    const { url, path, agent, key, scope, exactNames, model, ...connection } = given;
     if (path !== undefined && url !== undefined) refuse("invalid_option", "path", "give a url or a path, not both");
     if (model !== undefined) askerOf(model); // a mistake shows here, and not at the first text
     this.#model = model;
@@ -94,6 +94,8 @@ export class Memory {
    * Signs and stores that `source` gives this value, or all values of a list. This replaces what this agent said before
    * for that source, and a value that it has drawn from the assistant's words. What others said stays. If the status
    * of the answer is `quarantined`, a claim is hidden until somebody reviews it. If `counts` is false, `notes` says why.
+   * @throws StemeDBError with the code `other_signer` if the agent's earlier value would stay, because another key has
+   * signed it. No fact is stored then. The same goes for `correct` and `rememberText`.
    */
   async remember(
     subject: string,
@@ -104,8 +106,11 @@ export class Memory {
   ): Promise<Remembered> {
     const names = await this.#names(subject, predicate, source);
     const claims = await this.#claims(names, value, options);
+    const author = await this.#author();
+    await checkClaims(author, claims);
+
     const dated = options?.timestamp !== undefined;
-    const answer = await storeLastWord(await this.#author(), { claims, listed: Array.isArray(value), dated });
+    const answer = await storeLastWord(author, { claims, listed: Array.isArray(value), dated });
     await this.#replaceOverruled(answer, names);
     return this.#remembered(answer, names);
   }
@@ -147,6 +152,7 @@ export class Memory {
     const wrong = replaces === undefined ? undefined : normalObject(this.#scope.storedValue(replaces));
     const plan = await planCorrection(author.client, author.key, given, { dated, inherit, replaces: wrong && [wrong] });
     const { claims, targets: corrects } = plan;
+    await checkCorrection(author, claims.length > 0 ? claims : given, wrong && [wrong]);
     const { current = [], periods = [] } = plan.response;
     if (wrong && claims.length === 0) {
       const values = this.#statements(current).join(", ") || "none";
@@ -192,9 +198,9 @@ export class Memory {
    * @param options the options, or just the name of the source
    */
   async rememberText(text: Text, options: TextOptions | string = {}): Promise<RememberedText> {
-    checkOptions("rememberText", options);
-    const author = await this.#author();
     const given: TextOptions = typeof options === "string" ? { source: options } : options;
+    checkOptions("rememberText", given);
+    const author = await this.#author();
     const result = await rememberText(author, text, { ...given, model: given.model ?? this.#model });
     result.notes.push(...(await this.#introduction.make(this.client, author.key)));
     return result;
@@ -202,18 +208,19 @@ export class Memory {
 
   /**
    * Retracts this agent's claims on the question, or only those with `value`, and returns how many there were. With
-   * `report`, it also says what others still state. The history keeps the claims, unless you `erase` them.
+   * `report`, it also says what others still state. The history keeps the claims, unless you `erase` them. That also
+   * erases a fact's messages, and the replies that repeat its value.
    * @throws StemeDBError with the code `other_signer` if the agent's own claims stay, because another key has signed them
    */
   forget(
     subject: string,
     predicate: string,
-    options: ForgetOptions & { value?: Value; report: true },
+    options: ForgetFactOptions & { value?: Value; report: true },
   ): Promise<Forgotten>;
-  forget(subject: string, predicate: string, options?: ForgetOptions & { value?: Value }): Promise<number>;
+  forget(subject: string, predicate: string, options?: ForgetFactOptions & { value?: Value }): Promise<number>;
   /** The same for one result of `recall` or several. A passage stands for its whole message, with its claims. */
-  forget(recalled: Fact | readonly Fact[], options: ForgetOptions & { report: true }): Promise<Forgotten>;
-  forget(recalled: Fact | readonly Fact[], options?: ForgetOptions): Promise<number>;
+  forget(recalled: Fact | readonly Fact[], options: ForgetFactOptions & { report: true }): Promise<Forgotten>;
+  forget(recalled: Fact | readonly Fact[], options?: ForgetFactOptions): Promise<number>;
   async forget(
     what: string | Fact | readonly Fact[],
     second?: string | ForgetArguments,
@@ -239,7 +246,12 @@ export class Memory {
   async #forgetQuestion(subject: string, predicate: string, options: ForgetArguments): Promise<Forgotten> {
     const { question } = await this.#names(subject, predicate);
     const value = options.value === undefined ? undefined : this.#scope.storedValue(options.value);
-    return forget(await this.#author(), { ...question, value }, options);
+    const what = { ...question, value, other_facts: options.otherFacts || undefined };
+
+    const names = `${JSON.stringify(subject)}, ${JSON.stringify(predicate)}`;
+    const only = options.value === undefined ? "" : `value: ${JSON.stringify(options.value)}, `;
+    const call = `forget(${names}, { ${only}erase: true, otherFacts: true })`;
+    return forget(await this.#author(), what, options).catch(advising(call));
   }
 
   /** Like `forget`, for a text or its id, and for the claims that were extracted from it. */
@@ -290,9 +302,9 @@ export class Memory {
   async follow(
     subject: string,
     path: readonly string[],
-    options?: Omit<Query<"/v1/follow">, "subject" | "path" | "scope">,
+    options: Omit<Query<"/v1/follow">, "subject" | "path" | "scope"> = {},
   ): Promise<Followed> {
-    checkOptions("follow", { scope: Object(options).scope });
+    checkOptions("follow", isObject(options) ? { scope: Object(options).scope } : options);
     const steps = await Promise.all(
       path.map(async (step) => {
         const mark = step.startsWith("^") ? "^" : "";
@@ -310,20 +322,16 @@ export class Memory {
     return new Followed(this.#scope, found, [...new Set(steps.flatMap(({ notes }) => notes))]);
   }
 
-  async #identity(): Promise<Identity> {
-    const knownByKey = this.#givenKey && !this.#introduction.named;
-    const { agentId } = await this.key();
-    return { client: this.client, agentId, name: knownByKey ? undefined : this.#introduction.name };
-  }
-
   /** Throws if the agent's own claims stay. An erasure takes the claims of every key. */
   async #checkForgotten(forgotten: Forgotten, { erase }: ForgetOptions): Promise<Forgotten> {
-    if (!erase) await checkLostKeys(await this.#identity(), forgotten.others, "not all of it is forgotten");
+    if (!erase) await checkForgotten(await this.#author(), forgotten.others);
     return forgotten;
   }
 
   async #author(): Promise<Author> {
-    return { client: this.#inside, scope: this.#scope, key: await this.key(), exactNames: this.#exactNames };
+    const knownByKey = this.#givenKey && !this.#introduction.named;
+    const name = knownByKey ? undefined : this.#introduction.name;
+    return { client: this.#inside, scope: this.#scope, key: await this.key(), name, exactNames: this.#exactNames };
   }
 
   async #names(subject: string, predicate: string, written?: string): Promise<Names> {
@@ -354,6 +362,7 @@ export class Memory {
     given: Value | readonly Value[],
     options: RememberOptions = {},
   ): Promise<NamedClaim[]> {
+    if (!isObject(options)) refuse("invalid_option", "options", "give them as an object");
     if (question.predicate === PASSAGE) {
       refuse("predicate_invalid", "predicate", `${PASSAGE} is reserved for texts; to store a text, call rememberText`);
     }
@@ -384,9 +393,6 @@ export class Memory {
       .filter(({ hash }) => !named.includes(hash))
       .map(({ object }) => `this replaces ${show(this.#scope.shownValue(object))}, which the same source gave before`);
     const why = answer.why_not;
-    if (why?.reason === "other_signer") {
-      await checkLostKeys(await this.#identity(), why.claims ?? [], "the value is stored, but the earlier one stays");
-    }
     if (why && why.reason !== "later_date") names.notes.push(`${why.detail}; ${why.fix}`);
     const notes = [...names.notes, ...replaced, ...(await this.#introduction.make(this.client, await this.key()))];
     return notes.length > 0 ? { ...answer, notes } : answer;

@@ -62,9 +62,7 @@ export async function rememberText(
   const forgetEarlierWords = await planOfEdits(author, prepared);
   await storePassages(author, prepared.passages, result);
   await forgetEarlierWords();
-  for (const parts of [unread, prepared.parts]) {
-    if (ask) await extract(author, parts, { ask, instructions, promptBudget }, result);
-  }
+  if (ask) await extract(author, [unread, prepared.parts], { ask, instructions, promptBudget }, result);
   return result;
 }
 
