@@ -91,7 +91,6 @@ def test_an_erased_message_stays_out_of_a_window(secured: tuple[str, str], name:
         assert "4711" not in str(list(memory.client.claims(f"{name}/*", include="superseded")))
 
 
-@pytest.mark.filterwarnings("ignore::stemedb.forgetting.TextRemainsWarning")
 def test_a_request_to_forget_can_be_undone_or_erased(secured: tuple[str, str], name: str) -> None:
     url, root = secured
     fact = {"subject": "user", "predicate": "pin", "value": "7391"}
@@ -113,7 +112,7 @@ def test_a_request_to_forget_can_be_undone_or_erased(secured: tuple[str, str], n
             memory.forget(passage, "stemedb:passage", erase=True)
         memory.forget(gone.subject, gone.predicate, value=gone.value, erase=True)
         left = memory.client.claims(f"{name}/*", include="superseded")
-        assert [each["object"]["value"] for each in left] == ["user: Forget it now."]
+        assert list(left) == []
 
 
 def test_forgetting_names_the_conclusions(url: str, name: str, key: Key) -> None:

@@ -256,7 +256,7 @@ test("a text of four digits is a year, and a number is seconds", async () => {
 
   const question = { subject: "years/tower", predicate: "height" };
   assert.equal((await memory.client.answer({ ...question, as_of: "2024" })).text, "90");
-  assert.equal((await memory.client.answer({ ...question, as_of: new Date(2024_000) })).text, "85");
+  assert.equal((await memory.client.answer({ ...question, as_of: 2024 as never })).text, "85");
   assert.equal((await memory.recall("tower", { until: 2024 })).length, 1);
 });
 
