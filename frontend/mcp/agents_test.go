@@ -104,6 +104,7 @@ func testNewKey(t *testing.T, c *client.Client) {
 	} {
 		second.Refused(call, "no fact was stored", "signing-keys succeed")
 	}
-	mustLack(t, second.Call(`ask {"subject":"Gate 2"}`, "blue"), "green")
+	mustLack(t, second.Call(`ask {"subject":"Gate 2","predicate":"code"}`, "blue"), "green")
+	mustLack(t, second.Call(`ask {"subject":"Gate 2","predicate":"lamp"}`), "green")
 	second.Refused(`retract {"subject":"Gate 2","predicate":"code"}`, "not all of it is forgotten")
 }

@@ -18,7 +18,9 @@ func TestAnErasedMessageLeavesItsTraceFirst(t *testing.T) {
 	passage := claim(assertion.PassageSubject("ann/", assertion.Hash{1}, 1), assertion.PassagePredicate, "Hi", func(a *assertion.Assertion) { a.SourceMetadata = metadata })
 	s := newStore(t, record{passage, "claim"})
 	p := s.planner(erasure.Request{Prefixes: []string{"ann/"}, TracesOf: chat.TracesOf})
-	if got := s.next(p).Claims; !slices.Equal(got, append(chat.TracesOf(passage), passage.ContentHash())) || p.Summary.Claims != 1 {
+	traces := chat.TracesOf(passage)
+	slices.Reverse(traces)
+	if got := s.next(p).Claims; !slices.Equal(got, append(traces, passage.ContentHash())) || p.Summary.Claims != 1 {
 		t.Errorf("the plan has %v, and counts %d claims", got, p.Summary.Claims)
 	}
 }
