@@ -37,6 +37,12 @@ func (c *Client) ReplacePredicate(ctx context.Context, p *assertion.Schema) (*v1
 	return c.put(ctx, "/v1/predicates", p)
 }
 
+// CheckSchemas fails with the code predicate_invalid if some schemas would change what is stored. It stores nothing.
+// The node makes this check by itself, except in a Stage or a Verbatim context.
+func (c *Client) CheckSchemas(ctx context.Context, req v1.SchemaCheckRequest) (*v1.SchemaCheckResponse, error) {
+	return readByPost[v1.SchemaCheckResponse](ctx, c, "/v1/predicates/check", req)
+}
+
 // Predicates lists up to limit predicates after a name; limit 0 is the server's default.
 func (c *Client) Predicates(ctx context.Context, after string, limit int) (*v1.PredicatesResponse, error) {
 	v := pageValues("", limit)

@@ -142,6 +142,8 @@ func (n *fakeNode) answer(r *http.Request) any {
 		return n.read(r, path, id)
 	}
 	switch path {
+	case "predicates/check":
+		return v1.SchemaCheckResponse{}
 	case "assert/batch":
 		return n.storeClaims(r)
 	case "imports":

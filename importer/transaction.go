@@ -77,6 +77,11 @@ func (t *Transaction) Compared(source assertion.Hash) bool {
 	return compared
 }
 
+// ComparedSources returns those for which Compared is true.
+func (t *Transaction) ComparedSources() []assertion.Hash {
+	return slices.SortedFunc(maps.Keys(t.bases), compareHashes)
+}
+
 func (t *Transaction) setBasis(source assertion.Hash, name string, edition assertion.Hash) {
 	if !t.bases[source].pinned {
 		t.bases[source] = sourceBasis{name: name, edition: edition}
@@ -108,7 +113,7 @@ func (t *Transaction) Pin(ctx context.Context, name string) error {
 }
 
 func (t *Transaction) basisList() (bases []assertion.Basis) {
-	for _, source := range slices.SortedFunc(maps.Keys(t.bases), compareHashes) {
+	for _, source := range t.ComparedSources() {
 		bases = append(bases, assertion.Basis{Source: source, Edition: t.bases[source].edition})
 	}
 	return bases

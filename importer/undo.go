@@ -129,6 +129,9 @@ func undo(ctx context.Context, node *client.Client, id assertion.Hash, keys sign
 	if err != nil {
 		return Undone{}, err
 	}
+	if err := u.checkSchemas(ctx); err != nil {
+		return Undone{}, fmt.Errorf("%w: %w", ErrNotUndone, err)
+	}
 	if err := sendSteps(ctx, keys, node, u.unrecorded, asAdmin); err != nil {
 		return Undone{}, err
 	}

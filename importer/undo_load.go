@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/importer/schemacheck"
 	"github.com/stemedb/stemedb/importer/table"
 )
 
@@ -75,6 +77,18 @@ func (u *undoing) readRecords(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// checkSchemas refuses to put schemas back that would change what others have stored since the load.
+func (u *undoing) checkSchemas(ctx context.Context) error {
+	req := v1.SchemaCheckRequest{ExceptSources: slices.Collect(maps.Keys(u.since))}
+	for _, record := range slices.Backward(u.names) {
+		if d := record.Description; d != nil && !record.Changed {
+			req.Schemas = append(req.Schemas, cmp.Or(record.Before, NoDescription(d.Name)))
+			req.ExceptUntil = max(req.ExceptUntil, record.LogIndex)
+		}
+	}
+	return schemacheck.Stored(ctx, u.node, req)
 }
 
 // restoreNames puts the aliases and descriptions back as they were before the load, apart from those

@@ -102,16 +102,9 @@ func (v *View) DescriptionsListing(name string) ([]*assertion.Recorded[*assertio
 
 // descriptionsListing is DescriptionsListing without the description of one predicate.
 func (v *View) descriptionsListing(name, except string) ([]*recordedPredicate, error) {
-	candidates := []string{name}
-	prefix := lookup(aboutOtherName, []byte(name), zero)
-	if !v.certainlyLacks(prefix) {
-		err := v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
-			candidates = append(candidates, string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero)))
-			return true, nil
-		})
-		if err != nil {
-			return nil, err
-		}
+	candidates, err := v.everListing(name)
+	if err != nil {
+		return nil, err
 	}
 
 	var listing []*recordedPredicate
@@ -130,6 +123,40 @@ func (v *View) descriptionsListing(name, except string) ([]*recordedPredicate, e
 
 	slices.SortFunc(listing, func(a, b *recordedPredicate) int { return b.Commit.Compare(a.Commit.Position) })
 	return listing, nil
+}
+
+// everListing returns a name, and the predicates that have ever had it as an alias.
+func (v *View) everListing(name string) ([]string, error) {
+	predicates := []string{name}
+	prefix := lookup(aboutOtherName, []byte(name), zero)
+	if v.certainlyLacks(prefix) {
+		return predicates, nil
+	}
+
+	err := v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+		predicates = append(predicates, string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero)))
+		return true, nil
+	})
+	return predicates, err
+}
+
+// SchemaHistory returns all versions of the schemas that have ever listed a name, oldest first.
+func (v *View) SchemaHistory(name string) (history []assertion.Recorded[*assertion.Schema], _ error) {
+	predicates, err := v.everListing(name)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, predicate := range predicates {
+		versions, err := allEntries[*assertion.Schema](v, lookup(aboutPredicate, []byte(predicate), zero))
+		if err != nil {
+			return nil, err
+		}
+		history = append(history, versions...)
+	}
+
+	slices.SortFunc(history, func(a, b recordedPredicate) int { return a.Commit.Compare(b.Commit.Position) })
+	return history, nil
 }
 
 // AffectedNames returns the names whose predicate may have changed when a description was stored at a position:

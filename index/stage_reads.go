@@ -98,7 +98,8 @@ func (v *View) SentClaims(id assertion.Hash, after assertion.Position, visit fun
 }
 
 // WalkImportRecords visits the aliases, descriptions and editions that an import has stored after a position, until
-// visit returns false. Given the id of a job, it visits those that the job owns now.
+// visit returns false. Given the id of a job, it visits those that the job owns now, and as Changed its last version
+// of each schema that others have written since.
 func (v *View) WalkImportRecords(id assertion.Hash, after assertion.Position, visit func(cluster.ImportRecord) (bool, error)) error {
 	load, err := v.Stage(id)
 	if err != nil {
@@ -116,10 +117,13 @@ func (v *View) WalkImportRecords(id assertion.Hash, after assertion.Position, vi
 		}
 
 		made, wanted := cluster.ImportRecord{Recorded: e}, true
-		if load == nil {
-			wanted, err = v.isLastWord(e, history, jobs)
-		} else {
+		switch {
+		case load != nil:
 			err = v.compareMade(&made, history)
+		case e.Entry.Kind() == assertion.KindPredicate:
+			wanted, err = v.addVersions(&made, id, history, jobs)
+		default:
+			wanted, err = v.isLastWord(e, history, jobs)
 		}
 		if err != nil {
 			return false, err
@@ -176,6 +180,32 @@ func (v *View) compareMade(made *cluster.ImportRecord, history []byte) error {
 		}
 		return false, nil
 	})
+}
+
+// addVersions gives a job's schema its history, unless a later load of the job has replaced it, or it was undone.
+func (v *View) addVersions(made *cluster.ImportRecord, id assertion.Hash, history []byte, jobs map[assertion.Hash]assertion.Hash) (isLast bool, err error) {
+	err = walkBackwards(v, history, nil, func(version recordedPredicate) (bool, error) {
+		var job assertion.Hash
+		if version.Commit.Offset >= sliceOffset {
+			var err error
+			job, err = v.jobOf(newSeq(version.Commit.Position), jobs)
+			if err != nil || job.IsZero() {
+				return true, err
+			}
+		}
+
+		isLast = isLast || version.Commit.Position == made.Commit.Position
+		made.Versions = append(made.Versions, cluster.SchemaVersion{Recorded: version, ByJob: job == id})
+		return isLast || job != id, nil
+	})
+	if err != nil || !isLast {
+		return false, err
+	}
+	slices.Reverse(made.Versions)
+
+	owned, err := v.isLastWord(made.Recorded, history, jobs)
+	made.Changed = !owned
+	return true, err
 }
 
 // isLastWord reports whether a job's record is the last word on its alias, description or source. Undone

@@ -286,7 +286,7 @@ func TestAJobOwnsWhatItHasMadeLast(t *testing.T) {
 	expect(assertion.Hash{1}, "alias, predicate changed, import_step")
 
 	records := load(2, theirs, &assertion.Schema{Name: "price", Values: assertion.ValuesMany})
-	expect(ours, "alias")
+	expect(ours, "alias, predicate changed")
 	expect(theirs, "predicate, import_step")
 	expect(assertion.Hash{2}, "predicate with before, import_step")
 

@@ -9,10 +9,9 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/text/display"
 	"github.com/stemedb/stemedb/lens/descriptions"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/schemachange"
 )
 
 // errSchemasChanged says that the log has refused a schema, because one that it was made from has changed.
@@ -30,8 +29,8 @@ func (w *Writer) ChangePredicate(ctx context.Context, req Request, name string, 
 	})
 }
 
-// describe stores a whole schema. One from an export, an undo or a job is stored as it is. A job has made the checks
-// itself, because only it knows which claims it replaces.
+// describe stores a whole schema. One from an export, an undo or a job is stored as it is. Those ask for the check
+// before their first write, because only they know which claims they replace.
 func (w *write) describe(asked *assertion.Schema) (*v1.AssertResponse, error) {
 	if w.Verbatim || w.Staged {
 		return w.put(asked)
@@ -98,7 +97,7 @@ func (w *write) prepareSchema(build func(query.Reader) (*assertion.Schema, error
 			}
 			w.describedBefore = last + 1
 		}
-		if err := checkUnits(r, p); err != nil {
+		if _, err := schemachange.Check(r, v1.SchemaCheckRequest{Schemas: []*assertion.Schema{p}}); err != nil {
 			return err
 		}
 
@@ -110,33 +109,4 @@ func (w *write) prepareSchema(build func(query.Reader) (*assertion.Schema, error
 		return err
 	})
 	return prepared, err
-}
-
-// checkUnits refuses a schema under which a stored value would be another amount.
-func checkUnits(r query.Reader, p *assertion.Schema) error {
-	changes, err := descriptions.UnitChanges(p, r.Descriptions)
-	if err != nil {
-		return err
-	}
-
-	for _, c := range changes {
-		subject, value, err := r.FindValue(c.Name, c.Changes)
-		if err != nil {
-			return err
-		}
-		if value == nil {
-			continue
-		}
-
-		becomes := "lose its unit"
-		if c.After.Unit != "" {
-			becomes = "be in " + c.After.Unit
-		}
-		return &fault.Error{Code: assertion.CodePredicateInvalid, Field: "unit",
-			Detail: fmt.Sprintf("%.80q of %.80q is stored as %s, which is in %s and would then %s",
-				c.Name, subject, fault.Excerpt(display.Value(*value)), c.Before.Unit, becomes),
-			Fix: fmt.Sprintf("keep the unit %s, to which values with a unit of their own convert, or use a new predicate without an alias; "+
-				"if %[1]s was a mistake, first clear the unit of %.80q (--unit '')", c.Before.Unit, c.Before.Name)}
-	}
-	return nil
 }

@@ -11,7 +11,7 @@
 //     A claim that would bring back a retracted value from an expired past is not proposed (expired.go),
 //     and neither is one that cannot replace another signer's value (signers.go).
 //
-// A schema is refused if it would change a stored amount (describe.go), and a writer's set or an imported cell if it does not
+// A schema is refused if it would change what is stored (describe.go), and a writer's set or an imported cell if it does not
 // fit its schema (misfits.go).
 //
 // While the node lacks processor time, single claims that arrive steadily wait for each other for up to 20 ms

@@ -81,6 +81,12 @@ func (r Reader) ImportRecords(req ImportRequest) (*v1.ImportRecordsResponse, err
 			}
 		case *assertion.Schema:
 			record.Description = e.InForce()
+			if made.Versions != nil {
+				record.JobFields, err = r.jobFields(made.Versions)
+			}
+			if made.Versions != nil && made.Changed { // the job no longer owns the schema as a whole
+				record.Description = nil
+			}
 		case *assertion.ImportStep:
 			record.Source = &v1.ImportSource{SourceHash: e.Source, AgentID: e.AgentID}
 			record.Source.Name, err = r.View.SourceName(e.Source)

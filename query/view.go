@@ -252,6 +252,7 @@ type QuestionView interface {
 	Predicate(name string) (*assertion.Recorded[*assertion.Schema], error)
 	// These tell of descriptions that overlap; package index documents them.
 	WrittenDescription(name string) (*assertion.Recorded[*assertion.Schema], error)
+	SchemaHistory(name string) ([]assertion.Recorded[*assertion.Schema], error)
 	// LastDescribed returns the log index at which one of some names was last described, or 0.
 	LastDescribed(names []string) (uint64, error)
 	DescriptionsListing(name string) ([]*assertion.Recorded[*assertion.Schema], error)

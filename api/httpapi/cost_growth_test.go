@@ -132,6 +132,7 @@ func smallReads() map[string][]smallRead {
 		"GET /v1/concepts/{path}":   {small("/v1/concepts/red%2Ftowns%2Fatlas:3")},
 		"GET /v1/concepts/aliases":  {small("?limit=5"), small("?newest_row=red/towns/"), small("?newest_row=blue/towns/")},
 		"GET /v1/predicates":        {small("?name=price"), small("?limit=2")},
+		"POST /v1/predicates/check": {everything(` {"schemas":[{"name":"price","type":"date"}]}`, "it reads all claims whose reading may change")},
 		"GET /v1/decisions":         {small("?limit=5")},
 		"GET /v1/decisions/history": {small("?limit=5"), small("?subject=red/item/0003"), small("?subject=red/towns/atlas:0/pair:*&predicate=stemedb:pair"), small("?predicate=price&limit=5")},
 		"GET /v1/decisions/preview": {small("?prefer={source}&limit=1").except(teamDisputes, restricted)},

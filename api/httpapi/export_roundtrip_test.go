@@ -417,6 +417,7 @@ func TestAnExportKeepsWhatIsInEffect(t *testing.T) {
 
 func TestAnImportReplacesADifferentDecision(t *testing.T) {
 	origin, other := waryNode(t, true), waryNode(t, true)
+	origin.store.Clock += 10 // a newer decision of the cluster would stay
 	for node, value := range map[*fixture]float64{origin: 1, other: 2} {
 		node.record(signed(claim(), "ann"), &assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(value)), Reason: "agreed", By: "the guild"})
 	}

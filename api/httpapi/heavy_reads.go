@@ -21,7 +21,7 @@ func (c *call) weight() heavyread.Weight {
 	case "/v1/source-report", "/v1/export", "/v1/log/records", "/v1/cluster/expiry":
 		return heavyread.Unlimited
 	case "/v1/find", "/v1/lint", "/v1/directory", "/v1/conflicts", "/v1/conflicts/recurring", "/v1/verdicts",
-		"/v1/decisions/preview", "/v1/decisions/report", "/v1/sources", "/v1/sources/:hash/impact":
+		"/v1/predicates/check", "/v1/decisions/preview", "/v1/decisions/report", "/v1/sources", "/v1/sources/:hash/impact":
 		heavy = true
 	case "/v1/diff", "/v1/query":
 		heavy = many

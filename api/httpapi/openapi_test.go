@@ -347,6 +347,11 @@ func calls(t *testing.T) map[string][]call {
 		"POST /v1/predicates": {
 			{target: "/v1/predicates", body: `{"name":"p","type":"number","unit":"mg"}`, headers: bearer}, {target: "/v1/predicates", body: `{"name":"p","type":"number","unit":"euros"}`, headers: bearer},
 		},
+		"POST /v1/predicates/check": {
+			{target: "/v1/predicates/check", body: `{"schemas":[{"name":"p","values":"many"}]}`, headers: []string{jsonType}},
+			{target: "/v1/predicates/check", body: `{"schemas":[{"name":"p","unit":"mg"}]}`, headers: []string{jsonType}},
+			{target: "/v1/predicates/check", body: `{"schemas":[null]}`, headers: []string{jsonType}},
+		},
 		"GET /v1/predicates": {{target: "/v1/predicates", prepare: agreed}, {target: "/v1/predicates?limit=0"}},
 		"POST /v1/decisions": {
 			{target: "/v1/decisions", body: `{"subject":"s","predicate":"p","value":{"Number":1},"reason":"r"}`, headers: bearer}, {target: "/v1/decisions", body: `{"subject":"s","predicate":"p"}`, headers: bearer},

@@ -15,13 +15,14 @@ import (
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/lint"
 	"github.com/stemedb/stemedb/query/records"
+	"github.com/stemedb/stemedb/query/schemachange"
 )
 
 func describeRoute() route {
 	return accept(v1.MaxAssertBytes, describedPredicate, route{
 		path: "/v1/predicates", access: auth.Describe,
 		id: "describePredicate", tag: tagKnowledge, summary: "Replace a predicate's whole schema",
-		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. Another unit is refused while plain numbers are stored in the present one, except in a stage or with `X-Verbatim`. With `removed` the description is taken back.",
+		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. It is refused if it would change a stored amount or date, or bring back a value that an edition has replaced, except in a stage or with `X-Verbatim`. With `removed` the description is taken back.",
 		body:        entryBody("PredicateContent", `{"name": "nausea_rate", "description": "Share of patients who report nausea", "aliases": ["nausea incidence"], "type": "number", "unit": "%", "values": "one"}`),
 		codes:       []string{assertion.CodePredicateInvalid, v1.CodeFormatTooLow},
 	})
@@ -40,7 +41,7 @@ func changePredicateRoute() route {
 	r.method, r.id, r.summary = http.MethodPatch, "changePredicate", "Change a predicate's schema"
 	r.description = "A field that is left out stays, and null clears it. A new type drops the fields that cannot go with it. " +
 		"A change under an alias goes to the predicate that has the alias. A name without a schema begins with that of a name that it takes as an alias. " +
-		"Another unit is refused while plain numbers are stored in the present one."
+		"It is refused if it would change a stored amount or date, or bring back a value that an edition has replaced."
 	r.body = entryBody("PredicateChange", `{"name": "nausea_rate", "type": "number", "unit": "%", "allow": ["0 to 100"], "tolerance": null}`)
 	r.handler = storeBody(v1.MaxAssertBytes, func(c *call, body []byte) (*v1.AssertResponse, error) {
 		name, fields, err := descriptions.DecodeChange(body)
@@ -50,6 +51,38 @@ func changePredicateRoute() route {
 		return c.server.writer.ChangePredicate(c.Request().Context(), c.writeRequest(), name, fields)
 	})
 	return ifUnchanged("Nothing is stored if it would replace a field that has changed since.", r)
+}
+
+func checkSchemasRoute() route {
+	return readRoute(parseSchemaCheck, schemachange.Check, route{
+		method: http.MethodPost, path: "/v1/predicates/check", access: auth.Read,
+		id: "checkSchemas", tag: tagKnowledge, summary: "Check schemas against what is stored",
+		description: "Refuses schemas that would change a stored amount or date, or bring back a value that an edition has replaced. " +
+			"Ask before you send schemas in a stage or with `X-Verbatim`. Stores nothing.",
+		body: &bodyDoc{description: "The schemas.", media: []string{v1.MediaJSON}, schemas: []string{"SchemaCheckRequest"},
+			example: `{"schemas":[{"name":"nausea_rate","type":"number","unit":"%","values":"one"}]}`},
+		answers: []answerDoc{{http.StatusOK, "They change nothing that is stored.", v1.MediaJSON, "SchemaCheckResponse"}},
+		codes:   append(bodyCodes(), assertion.CodeInvalidJSON, assertion.CodePredicateInvalid, assertion.CodeHashInvalid, assertion.CodeTooManyCombiningMarks),
+	})
+}
+
+func parseSchemaCheck(c *call) (req v1.SchemaCheckRequest) {
+	if err := strictBodyWithin(c, v1.MaxBatchBytes, &req); err != nil {
+		c.query.err = err
+		return req
+	}
+
+	for i, p := range req.Schemas {
+		err := p.Normalize()
+		if err == nil {
+			err = p.Validate()
+		}
+		if err != nil {
+			c.query.err = fault.InField(fmt.Sprintf("schemas[%d]", i), err)
+			return req
+		}
+	}
+	return req
 }
 
 func predicatesRoute() route {

@@ -55,7 +55,7 @@ func routes() []route {
 		assertRoute(), batchRoute(), prepareRoute(), voteRoute(), supersedeRoute(), declareEpochRoute(), epochRoute(),
 		sourcesRoute(), sourceReportRoute(), sourceRoute(), impactRoute(), registerSourceRoute(), retractSourceRoute(), reinstateSourceRoute(),
 		importsRoute(), importRoute(), recordImportRoute(), stageRoute(), importRecordsRoute(),
-		aliasesRoute(), joinNamesRoute(), aliasBatchRoute(), conceptRoute(), spellingsRoute(), predicatesRoute(), describeRoute(), changePredicateRoute(), decisionsRoute(), settleRoute(),
+		aliasesRoute(), joinNamesRoute(), aliasBatchRoute(), conceptRoute(), spellingsRoute(), predicatesRoute(), describeRoute(), changePredicateRoute(), checkSchemasRoute(), decisionsRoute(), settleRoute(),
 		settleAllRoute(), undoDecisionRoute(), decisionHistoryRoute(), decisionPreviewRoute(), decisionReportRoute(),
 		prepareTextRoute(), extractRoute(), prepareForgetRoute(), prepareCorrectionRoute(), checkSignerRoute(),
 		// Answers.

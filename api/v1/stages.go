@@ -58,8 +58,16 @@ type ImportRecord struct {
 	// Before is the description that the load replaced, if there was one.
 	Before *assertion.Schema `json:"before,omitempty"`
 	// Changed says that somebody has changed the alias or the description since.
-	Changed  bool   `json:"changed,omitempty"`
-	LogIndex uint64 `json:"log_index"`
+	Changed bool `json:"changed,omitempty"`
+	// JobFields is set for each schema that a job has written. It comes without Description if others have changed that since.
+	JobFields *JobFields `json:"job_fields,omitempty"`
+	LogIndex  uint64     `json:"log_index"`
+}
+
+// JobFields names the fields of a schema that a job has set, and that nobody has changed since.
+type JobFields struct {
+	Predicate string   `json:"predicate"`
+	Fields    []string `json:"fields"`
 }
 
 // ImportRecordsResponse answers GET /v1/imports/{id}/records.

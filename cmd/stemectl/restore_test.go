@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -23,6 +24,7 @@ import (
 	"github.com/stemedb/stemedb/importer/restoring"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 func TestARestoreKeepsTheChallengesOfDecisions(t *testing.T) {
@@ -265,20 +267,71 @@ func TestAHistoryOf5000DecisionsSurvivesBothWaysOfCopying(t *testing.T) {
 	}
 }
 
-func TestARestoreKeepsTheClustersDecisionAndAnImportOverrulesIt(t *testing.T) {
-	question := assertion.Question{Subject: "kiln", Predicate: "heat"}
+func TestOnlyTheImportOfANewerDecisionOverrulesTheClusters(t *testing.T) {
 	origin, other := startGuardedNode(t), startGuardedNode(t)
-	for i, n := range []guardedNode{origin, other} {
+	settle := func(n guardedNode, subject string, heat float64) {
 		r := n.reviewer()
-		r.must(r.db.Settle(t.Context(), &assertion.Settlement{Subject: question.Subject, Predicate: question.Predicate, Value: new(assertion.Number(float64(i))), Reason: "read"}))
+		r.must(r.db.Settle(t.Context(), &assertion.Settlement{Subject: subject, Predicate: "heat", Value: new(assertion.Number(heat)), Reason: "read"}))
 	}
+	expect := func(after, want string) {
+		t.Helper()
+		var got []string
+		for _, subject := range []string{"kiln", "oven", "stove"} {
+			got = append(got, other.reviewer().answer(assertion.Question{Subject: subject, Predicate: "heat"}).Text)
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("after %s, the answers are %q, want %s", after, got, want)
+		}
+	}
+
+	settle(other, "kiln", 1)
+	decided := time.Now().Unix()
+	wait.For(t, "the next second", func() bool { return time.Now().Unix() > decided })
+	for _, subject := range []string{"kiln", "oven", "cooker"} {
+		settle(origin, subject, 0)
+	}
+	settle(other, "oven", 1)
+	settle(other, "stove", 1)
+
 	commands := origin.copyCommands()
-	other.run(rootSecret, commands["the restore"], 0, `keeps its own +1\b`)
-	restored := other.reviewer().answer(question).Text
-	other.run(rootSecret, commands["the import"], 0, `(?s)created +1\b.*has overruled +1\b`)
-	if imported := other.reviewer().answer(question).Text; restored != "1" || imported != "0" {
-		t.Errorf("the answer is %s after the restore and %s after the import", restored, imported)
-	}
+	other.run(rootSecret, commands["the restore"], 0, `keeps its own +2\b`)
+	expect("the restore", "1 1 1")
+	other.run(rootSecret, commands["the import"], 0, `(?s)keeps its newer ones +1\b.*has overruled +1\b`)
+	expect("the import", "0 1 1")
+
+	// The copy of a decision is as new as its import, but is not the cluster's own.
+	settle(origin, "kiln", 2)
+	settle(origin, "range", 2)
+	origin.run(rootSecret, "names alias range stove", 0, ".")
+	settle(other, "stove", 3)
+	origin.run(rootSecret, "export "+filepath.Join(origin.dir, "later.ndjson"), 0, ".")
+	other.run(rootSecret, "import "+filepath.Join(origin.dir, "later.ndjson"), 0, `keeps its newer ones +2\b`)
+	expect("the next import", "2 1 3")
+}
+
+func TestARestoreChangesNoAmount(t *testing.T) {
+	origin, other := startGuardedNode(t), startGuardedNode(t)
+	origin.run(rootSecret, "names predicate set note --type number --unit g", 0, ".")
+	origin.run(rootSecret, "names predicate set mass --type number --unit g --alias weight", 0, ".")
+	origin.run(rootSecret, origin.importing("supplier", "whisk,150\n"), 0, ".")
+	restore := origin.copyCommands()["the restore"]
+
+	other.run(rootSecret, "names predicate set note --type number --unit kg", 0, ".")
+	other.run(rootSecret, "names predicate set weight --type number --unit kg --many", 0, ".")
+	other.run(rootSecret, "assert pan weight 1.2 --source shop", 0, ".")
+	other.run(rootSecret, restore, 1, `nothing was added: .*read as 1.2 kg, and would then be read as 1.2 g`)
+
+	other.run(rootSecret, "names predicate set weight --unit=", 0, ".")
+	other.run(rootSecret, restore, 1, `nothing was added: .*in the file, .*read as 150 g, and would then be read as 150 kg`)
+
+	other.run(rootSecret, "names predicate set note --unit g", 0, ".")
+	other.run(rootSecret, restore, 0, `there already +1\b`)
+	other.run(rootSecret, "names predicate list", 0, `mass +many +number g`)
+
+	// After a correction here, the backup has nothing to add.
+	other.run(rootSecret, "names predicate set note --unit=", 0, ".")
+	other.run(rootSecret, "names predicate set note --unit mg", 0, ".")
+	other.run(rootSecret, restore, 0, `added +0\b`)
 }
 
 func TestARestoreWithKeysCanKeepALeakedKeyOut(t *testing.T) {

@@ -25,7 +25,8 @@ type contents struct {
 	removals     removals
 	traces       erasureTraces
 	// mirror is SignedOptions.Mirror.
-	mirror bool
+	mirror  bool
+	foreign *foreign
 	// quarantine has the findings of the claims that must wait for a review, by their lines.
 	quarantine map[int][]assertion.Finding
 }
@@ -38,6 +39,7 @@ func readContents(in io.Reader, to *spool, mirror bool) (*contents, error) {
 		deferred: &deferredRecords{void: map[assertion.Voided]bool{}, voidSigned: map[assertion.Hash]bool{}},
 		removals: removals{ids: map[string]bool{}}, quarantine: map[int][]assertion.Finding{},
 		traces: erasureTraces{namesInUse: map[assertion.NameHash]bool{}}, mirror: mirror,
+		foreign: newForeign(),
 	}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
@@ -57,6 +59,7 @@ func readContents(in io.Reader, to *spool, mirror bool) (*contents, error) {
 }
 
 func (c *contents) note(r *export.Record) {
+	c.foreign.note(r)
 	c.deferred.note(r)
 	c.removals.note(r)
 	c.traces.note(r)

@@ -10,6 +10,7 @@
 //     records the log index of each file (imported_index.go).
 //   - A claim that waits for a review is stored in quarantine, or not at all.
 //   - A cluster's own export replaces nothing that has changed since (newer.go).
+//   - Another database's export changes no reading and no newer decision, unless the cluster follows it (foreign.go).
 //   - Claims and decisions reach the cluster's log in the order of the original log. The node checks
 //     the histories of decisions, and chooses their log entries.
 //   - An edition reaches it before the claims of its source that came later (editions.go).
@@ -17,5 +18,5 @@
 //   - A record that the cluster refuses is counted, and the import goes on.
 //   - An import is resumable: a state file records how many lines were answered without a gap.
 //
-// It never signs or changes a record.
+// It never signs a record, or changes a signed one.
 package exports

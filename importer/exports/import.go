@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/importer/delivery"
 	"github.com/stemedb/stemedb/importer/restoring"
+	"github.com/stemedb/stemedb/importer/schemacheck"
 )
 
 // Cluster is what the import of an export needs of a client.
@@ -21,6 +22,8 @@ type Cluster interface {
 	delivery.Sender
 	delivery.AliasSender
 	restoring.Node
+	schemacheck.Node
+	Imports(ctx context.Context, source *assertion.Hash, cursor string, limit int) (*v1.ImportsResponse, error)
 	RegisterSource(ctx context.Context, s *assertion.Source) (*v1.AssertResponse, error)
 	SetSourceStatus(ctx context.Context, s *assertion.SourceStatus) (*v1.AssertResponse, error)
 	Epoch(ctx context.Context, e *assertion.Epoch) (*v1.AssertResponse, error)
@@ -34,7 +37,6 @@ type Cluster interface {
 	SetGold(ctx context.Context, l *assertion.Label) (*v1.AssertResponse, error)
 	SetSeeds(ctx context.Context, s *assertion.Seeds) (*v1.AssertResponse, error)
 	DescribePredicate(ctx context.Context, p *assertion.Schema) (*v1.AssertResponse, error)
-	Get(ctx context.Context, h assertion.Hash, want client.Consistency) (*v1.AssertionDetail, error)
 	Restore(ctx context.Context, records [][]byte) (*v1.RestoreResponse, error)
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
 	RejectClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
@@ -71,7 +73,7 @@ type SignedSummary struct {
 	Quarantined int `json:"quarantined"`
 	// Waiting counts those of Created that were in quarantine, and are here too.
 	Waiting int `json:"waiting,omitempty"`
-	// Outdated counts the records of the cluster's own export that were not sent, because it has newer ones.
+	// Outdated counts the records that were not sent, because the cluster has newer ones.
 	Outdated int `json:"outdated,omitempty"`
 	// Unreplaced counts those of Created that are supersessions whose replacing claim is neither
 	// in the file nor in the cluster. They are in effect, as tombstones.
@@ -100,6 +102,11 @@ func Signed(ctx context.Context, in io.Reader, to Cluster, o SignedOptions) (_ S
 	r, err := prepare(ctx, file, to, o)
 	if err != nil {
 		return SignedSummary{}, err
+	}
+	if follows := file.since() > 0; !follows {
+		if err := r.protect(ctx, verified); err != nil {
+			return SignedSummary{}, fmt.Errorf("nothing was stored: %w", err)
+		}
 	}
 	err = r.sendAll(ctx, verified)
 	return r.summary, err

@@ -43,6 +43,18 @@ func (c *cluster) Acts(context.Context, client.ActsQuery) (*v1.ActsResponse, err
 	return new(v1.ActsResponse), nil
 }
 
+func (*cluster) Predicate(_ context.Context, name string, _ client.Consistency) (*v1.Predicate, error) {
+	return &v1.Predicate{Name: name}, nil
+}
+
+func (*cluster) CheckSchemas(context.Context, v1.SchemaCheckRequest) (*v1.SchemaCheckResponse, error) {
+	return new(v1.SchemaCheckResponse), nil
+}
+
+func (*cluster) DecisionHistory(context.Context, client.HistoryQuery) (*v1.DecisionHistoryResponse, error) {
+	return new(v1.DecisionHistoryResponse), nil
+}
+
 func (c *cluster) request() error {
 	c.requests++
 	if c.requests == c.failAt {

@@ -71,17 +71,9 @@ func unsignedIn(e *v1.Event) assertion.Entry {
 // changedSince returns the topics on which a cluster has newer records than its own export, or than that of a
 // cluster which it was restored from. It returns none for any other, whose log indexes mean nothing here.
 func changedSince(ctx context.Context, header export.Header, to Cluster) (changed map[topic]bool, _ error) {
-	now, err := to.NodeKeys(ctx, client.Consistency{})
-	if _, forbidden := asForbidden(err); forbidden { // a key that may not read may not replace these records either
-		return changed, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("ask whether the export is the cluster's own: %w", err)
-	}
-
-	own := header.ClusterID != "" && header.ClusterID == now.ClusterID || slices.Contains(now.FormerClusterIDs, header.ClusterID)
-	if !own || now.Index <= header.Index {
-		return changed, nil
+	own, index, err := isOwn(ctx, header, to)
+	if err != nil || !own || index <= header.Index {
+		return changed, err
 	}
 
 	changed, err = topicsAfter(ctx, to, header.Index, header.Index)
@@ -92,6 +84,20 @@ func changedSince(ctx context.Context, header export.Header, to Cluster) (change
 		return nil, fmt.Errorf("read what has changed since the export: %w", err)
 	}
 	return changed, nil
+}
+
+// isOwn reports whether an export is of the cluster, or of one that it was restored from. index is the cluster's log index.
+func isOwn(ctx context.Context, header export.Header, to Cluster) (own bool, index uint64, _ error) {
+	now, err := to.NodeKeys(ctx, client.Consistency{})
+	if _, forbidden := asForbidden(err); forbidden { // a key that may not read may not replace unsigned records either
+		return false, 0, nil
+	}
+	if err != nil {
+		return false, 0, fmt.Errorf("ask whether the export is the cluster's own: %w", err)
+	}
+
+	own = header.ClusterID != "" && header.ClusterID == now.ClusterID || slices.Contains(now.FormerClusterIDs, header.ClusterID)
+	return own, now.Index, nil
 }
 
 // topicsAfter reads the feed from one log index on, and returns the topics of the events after another.

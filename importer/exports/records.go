@@ -206,7 +206,7 @@ func (r *run) post(ctx context.Context, record *export.Record) (*v1.AssertRespon
 	case *assertion.Seeds:
 		return r.to.SetSeeds(ctx, e)
 	case *assertion.Schema:
-		return r.to.DescribePredicate(client.Verbatim(ctx), e)
+		return r.to.DescribePredicate(client.Verbatim(ctx), r.foreign.inPlaceOf(e))
 	}
 	return nil, fmt.Errorf("an import has no way to store a %s", record.Kind)
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"net/http"
 	"slices"
 	"strings"
@@ -374,6 +375,27 @@ func (s *script) NodeKeys(context.Context, client.Consistency) (*v1.NodeKeysResp
 
 func (s *script) Feed(context.Context, string, int, client.Consistency) (*v1.FeedResponse, error) {
 	return nil, errors.New("the feed of another cluster says nothing about the file")
+}
+
+// The reads of schemas, decisions and rights find an empty cluster, and are not written down.
+func (s *script) Predicate(_ context.Context, name string, _ client.Consistency) (*v1.Predicate, error) {
+	return &v1.Predicate{Name: name}, nil
+}
+
+func (s *script) All(context.Context, client.Query) iter.Seq2[*v1.Assertion, error] {
+	return func(func(*v1.Assertion, error) bool) {}
+}
+
+func (s *script) CheckSchemas(context.Context, v1.SchemaCheckRequest) (*v1.SchemaCheckResponse, error) {
+	return new(v1.SchemaCheckResponse), nil
+}
+
+func (s *script) DecisionHistory(context.Context, client.HistoryQuery) (*v1.DecisionHistoryResponse, error) {
+	return new(v1.DecisionHistoryResponse), nil
+}
+
+func (s *script) Imports(context.Context, *assertion.Hash, string, int) (*v1.ImportsResponse, error) {
+	return new(v1.ImportsResponse), nil
 }
 
 func (s *script) SetAlias(_ context.Context, a *assertion.Alias) (*v1.AssertResponse, error) {

@@ -9,7 +9,8 @@
 //   - Nothing is written before all files have been read and compared with the cluster, and the API key
 //     has been found to allow every change (rights.go).
 //   - A load is one import, which counts all at once or not at all.
-//   - A load changes no described type or unit so that other sources' claims read differently (outside_claims.go).
+//   - A load changes only the fields of a schema that the job names, and clears only those that it has set (predicates.go).
+//   - Its schemas change no claim from outside the job, and no decision (outside_claims.go).
 //   - A source that the job has loaded before and now lacks is pruned or kept by a mapping, or the load stops (owned.go).
 //   - No output lies where the job reads (outputs.go).
 //   - Loading the same files again writes nothing.

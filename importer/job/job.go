@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/importer/settings"
 	"github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/internal/text/spelling"
+	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
 // Options say where the files of a job are.
@@ -71,8 +72,10 @@ type Job struct {
 	// prefix is put before each subject that lacks it.
 	prefix string
 	// shown is how the settings of its sources name the job.
-	shown      settings.Job
-	sources    []*Source // each after those that it copies
+	shown   settings.Job
+	sources []*Source // each after those that it copies
+	// fields are those that the job names for each predicate, and predicates the whole schemas that result.
+	fields     map[string]descriptions.Fields
 	predicates []*assertion.Schema
 	aliases    aliasTable
 	// valueAliases are those that hold for only one predicate, by its name.
@@ -144,7 +147,7 @@ func (j *Job) read(ctx context.Context, path string) error {
 			return err
 		}
 	}
-	if j.predicates, err = readPredicates(spec.Predicates); err != nil {
+	if j.fields, err = readPredicates(spec.Predicates); err != nil {
 		return spec.text.Explain(err)
 	}
 	if err := j.readPrefix(spec); err != nil {
@@ -172,6 +175,9 @@ func (j *Job) read(ctx context.Context, path string) error {
 		if j.options.Node, err = j.options.Checked(j); err != nil {
 			return err
 		}
+	}
+	if err := j.patchPredicates(ctx, j.options.Node); err != nil {
+		return err
 	}
 	return j.planSources(ctx)
 }

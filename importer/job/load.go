@@ -66,7 +66,9 @@ type load struct {
 	// rights are those of the API key, or nil if the cluster needs none.
 	rights *v1.KeyRights
 	// owned are the sources that the job owns, and after the comparison those that it has left.
-	owned   []v1.ImportSource
+	owned []v1.ImportSource
+	// pruned has what is left of the schemas that the job no longer mentions, without its fields.
+	pruned  []*assertion.Schema
 	run     Import
 	report  Report
 	lineage *lineage
@@ -92,6 +94,9 @@ func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun 
 		return &l.report, nil
 	}
 	undoable, err := l.stage(ctx)
+	if err == nil {
+		err = cmp.Or(l.checkUntouched(ctx), l.checkOutsideClaims(ctx)) // staging may have taken long
+	}
 	if err != nil {
 		return nil, l.transaction.Abandon(ctx, err)
 	}

@@ -23,8 +23,9 @@ func TestAJobLeavesTheMeaningOfOtherClaimsAlone(t *testing.T) {
 		{"unknown", metres, "type: number, unit: kg", false},
 		{"€30", "type: number, unit: EUR", "type: number, unit: USD", true},
 		{"30", "type: number, unit: '{USD}'", "type: number, unit: USD", false},
-		{"30", metres, "type: number", true},
-		{"30", metres, "prefer: second", true},
+		{"30", metres, "type: number, unit: ''", true},
+		{"30", metres, "type: number", false},
+		{"30", metres, "prefer: second", false},
 		{"30", metres, "removed: true", true},
 		{"30", metres, metres + ", tolerance: 1", false},
 		{"30", metres, "type: integer, unit: m", false},
@@ -45,7 +46,7 @@ func TestAJobLeavesTheMeaningOfOtherClaimsAlone(t *testing.T) {
 			}
 
 			_, err := s.writingNothing(second, false)
-			s.refused(err, `for "first-1": keep that type and unit`)
+			s.refused(err, `"depth" of "first-1" is stored as`)
 			s.load(s.depths("first", "5", c.after)) // its own claims do not stop a job
 		})
 	}

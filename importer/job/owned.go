@@ -15,12 +15,15 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/importer"
 	"github.com/stemedb/stemedb/importer/rows"
+	"github.com/stemedb/stemedb/importer/schemacheck"
 	"github.com/stemedb/stemedb/importer/settings"
 	"github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/internal/claims/keyseed"
 	"github.com/stemedb/stemedb/internal/files/atomicfile"
+	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
 // keyringMark is the file that tells one keyring from another, wherever it is copied to.
@@ -89,11 +92,60 @@ func (l *load) readOwned(ctx context.Context) (err error) {
 			}
 		case a != nil && !a.Removed && l.aliases[a.Name] == "" && (l.matching == nil || !rows.Owns(a)):
 			left.Aliases = append(left.Aliases, *a)
-		case d != nil && !d.Removed && !slices.ContainsFunc(l.predicates, func(p *assertion.Schema) bool { return p.Name == d.Name }):
-			left.Descriptions = append(left.Descriptions, d.Name)
+		case d != nil && !d.Removed && l.fields[d.Name] == nil:
+			if err := l.noteLeftSchema(ctx, d.Name, record.JobFields); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+// noteLeftSchema works out what pruning leaves of a schema, which is what others have set. own is nil at a node of version 0.10.
+func (l *load) noteLeftSchema(ctx context.Context, name string, own *v1.JobFields) error {
+	rest := importer.NoDescription(name)
+	if own != nil {
+		read := schemacheck.Reading(ctx, l.node)
+		p, err := descriptions.Patch(name, nil, own.Fields, read)
+		if err != nil {
+			return fmt.Errorf("predicate %s: %w", table.Name(name), err)
+		}
+		write, err := descriptions.Prepare(p, read)
+		if err != nil {
+			return err
+		}
+
+		othersSet := len(descriptions.Difference(assertion.DescriptionOf(name, nil), p.Keeping(write.Replaces).InForce())) > 0
+		if othersSet && write.Unchanged {
+			return nil
+		}
+		if othersSet {
+			rest = p
+		}
+	}
+
+	l.pruned = append(l.pruned, rest)
+	l.report.Leftovers.Descriptions = append(l.report.Leftovers.Descriptions, name)
+	return nil
+}
+
+// ownFields returns the fields of each schema that the job has set, and that nobody has changed since.
+func (j *Job) ownFields(ctx context.Context, node *client.Client) (map[string][]string, error) {
+	id, err := j.id(true)
+	if err != nil {
+		return nil, err
+	}
+
+	own := map[string][]string{}
+	for record, err := range node.ImportRecords(ctx, id) {
+		if err != nil {
+			return nil, fmt.Errorf("read what the job has made earlier: %w", err)
+		}
+		if set := record.JobFields; set != nil {
+			own[set.Predicate] = set.Fields
+		}
+	}
+	return own, nil
 }
 
 // findLeftSources keeps those of the job's sources that none of its files has, and that still state something.
@@ -154,11 +206,10 @@ func (l *load) isLeft(ctx context.Context, s *v1.ImportSource) (bool, error) {
 	return last != nil && last.Mapping != nil && !slices.Contains(keeping, last.Mapping.SourceColumn), err
 }
 
-// wantedDescriptions are the job's, and when it prunes also the removals of those that it has left.
+// wantedDescriptions are the job's, and when it prunes also what remains of those that it has left.
 func (l *load) wantedDescriptions() []*assertion.Schema {
-	wanted := slices.Clone(l.predicates)
-	for i := 0; l.options.Prune && i < len(l.report.Leftovers.Descriptions); i++ {
-		wanted = append(wanted, importer.NoDescription(l.report.Leftovers.Descriptions[i]))
+	if l.options.Prune {
+		return slices.Concat(l.predicates, l.pruned)
 	}
-	return wanted
+	return l.predicates
 }

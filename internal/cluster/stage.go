@@ -58,4 +58,13 @@ type ImportRecord struct {
 	Before *assertion.Schema
 	// Changed says that the alias or the description is no longer as the load left it.
 	Changed bool
+	// Versions are those of a job's schema, oldest first, without undone loads and their undos.
+	Versions []SchemaVersion
+}
+
+// SchemaVersion is a schema as it was once written.
+type SchemaVersion struct {
+	assertion.Recorded[*assertion.Schema]
+	// ByJob says that the job which was asked about has written it.
+	ByJob bool
 }

@@ -113,11 +113,16 @@ func CheckChange(name string, fields Fields) error {
 
 // startingPoint returns the schema to which a change under a name applies.
 func startingPoint(own *v1.Predicate, aliases []string, read func(name string) (*v1.Predicate, error)) (*assertion.Schema, error) {
-	inherited := own.Description
-	if inherited != nil && !slices.Contains(aliases, inherited.Name) {
+	if d := own.Description; d != nil && !slices.Contains(aliases, d.Name) {
 		return Editable(own, read)
 	}
+	return Inherit(own, aliases, read)
+}
 
+// Inherit returns the schema that a name begins with. It is the one that applies to the name, or else to the first
+// of its new aliases that has one, but without any aliases.
+func Inherit(own *v1.Predicate, aliases []string, read func(name string) (*v1.Predicate, error)) (*assertion.Schema, error) {
+	inherited := own.Description
 	for _, alias := range aliases {
 		if inherited != nil {
 			break

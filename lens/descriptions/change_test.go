@@ -109,16 +109,59 @@ func TestWhichNamesGetAnotherUnit(t *testing.T) {
 		{"a released alias", "a" + feet + "; b aliases=a" + metres, "b" + metres, "a"},
 		{"a removal that releases one", "a" + feet + "; b aliases=a" + metres, "b removed", "a"},
 		{"a removal", "a" + feet, "a removed", ""},
+		{"a schema that a later one takes over", "x" + feet, "a aliases=x" + metres + "; b aliases=a" + feet, ""},
+		{"an alias of a schema that is taken over", "x" + feet, "a aliases=x" + feet + "; b aliases=a" + metres, "x"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			changes, err := descriptions.UnitChanges(schema(t, c.written), reading(holding(t, c.stored)))
+			var written []*assertion.Schema
+			for text := range strings.SplitSeq(c.written, ";") {
+				written = append(written, schema(t, text))
+			}
+			moves, err := descriptions.Moves(written, reading(holding(t, c.stored)))
 
 			var names []string
-			for _, change := range changes {
-				names = append(names, change.Name)
+			for _, m := range moves {
+				if harms := m.Harms(false); harms != nil && harms(assertion.Number(5)) {
+					names = append(names, m.Name)
+				}
 			}
 			if err != nil || !slices.Equal(names, strings.Fields(c.want)) {
 				t.Errorf("got %q, %v", names, err)
+			}
+		})
+	}
+}
+
+func TestWhatAFileMakesOfASchema(t *testing.T) {
+	for _, c := range []struct{ name, stored, change, stale, want string }{
+		{"the rest stays", "a values=many prefer=x", `{"name":"a","type":"text"}`, "", "a values=many prefer=x type=text"},
+		{"its own field is cleared", "a changes decay=none", `{"name":"a","values":"many"}`, "changes", "a values=many decay=none"},
+		{"with what depends on it", "a type=number unit=m", `{"name":"a"}`, "type unit", "a"},
+		{"unless that is another's", "a type=number unit=m tolerance=1", `{"name":"a"}`, "type tolerance", "a type=number unit=m"},
+		{"a renaming", "old values=many", `{"name":"new","aliases":["old"]}`, "", "new aliases=old values=many"},
+		{"an alias keeps its own schema", "old type=code; new aliases=old", `{"name":"old","decay":"none"}`, "", "old type=code decay=none"},
+		{"a lost alias stays lost", "a aliases=x,y; b aliases=x", `{"name":"a","decay":"none"}`, "", "a aliases=y decay=none"},
+		{"another's many values do not change", "a values=many", `{"name":"a","changes":true}`, "", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			f := holding(t, c.stored)
+			name, fields, err := descriptions.DecodeChange([]byte(c.change))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			p, err := descriptions.Patch(name, fields, strings.Fields(c.stale), reading(f))
+			if (err != nil) != (c.want == "") {
+				t.Fatalf("got %+v, %v", p, err)
+			}
+			if err != nil {
+				return
+			}
+
+			f.Write(p)
+			known, err := reading(f)(name)
+			if err != nil || !reflect.DeepEqual(known.Description, schema(t, c.want)) {
+				t.Errorf("got %+v, %v", known.Description, err)
 			}
 		})
 	}

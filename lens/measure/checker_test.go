@@ -56,27 +56,3 @@ func TestAllowedValuesMustBePossible(t *testing.T) {
 		}
 	}
 }
-
-func TestWhichAmountsAUnitChanges(t *testing.T) {
-	for _, c := range []struct {
-		before, after, value string
-		changes              bool
-	}{
-		{"kg", "g", "1.2", true},
-		{"kg", "g", "1 to 2", true},
-		{"kg", "", "1.2", true},
-		{"kg", "g", "1.2 kg", false},
-		{"kg", "m", "1.2 kg", false},
-		{"kg", "g", "heavy", false},
-		{"kg", "g", "unknown", false},
-		{"", "g", "1.2", false},
-		{"L", "dm3", "1.2", false},
-		{"USD", "CAD", "$5", true},
-		{"USD", "EUR", "5 USD", false},
-	} {
-		test := measure.ChangesAmount(&assertion.Schema{Unit: c.before}, &assertion.Schema{Unit: c.after})
-		if got := test != nil && test(assertion.Text(c.value)); got != c.changes {
-			t.Errorf("%+v: got %t", c, got)
-		}
-	}
-}

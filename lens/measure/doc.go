@@ -57,7 +57,7 @@
 //     begins with + or 0 loses its spaces, hyphens and brackets. A code loses only its spaces, brackets and inner hyphens.
 //   - A value that is none of the type is read as a text.
 //
-// A Checker says which values a schema rules out, and ChangesAmount which ones a new unit would change. No answer
+// A Checker says which values a schema rules out, and CompareSchemas which ones a new schema would change. No answer
 // depends on either.
 //
 // The package is pure, and no text makes it panic or take long: one of more than

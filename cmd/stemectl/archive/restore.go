@@ -113,6 +113,8 @@ type restoreRun struct {
 	// newest has the position of the newest entry on each thing of which only that one counts.
 	newest map[string]assertion.Position
 	voids  *assertion.VoidList
+	// schemas are those to add, by their names. It is nil for the cluster's own backup.
+	schemas map[string]*assertion.Schema
 	// later are the changes of keys that later backups know.
 	later recovery.Later
 	done  restored
@@ -146,6 +148,12 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, view.Close()) }()
+
+	if view.ClusterID() != cluster.ClusterID { // what a cluster has changed since its own backup was meant for all of it
+		if err := r.planSchemas(ctx, db, view); err != nil {
+			return fmt.Errorf("nothing was added: %w", err)
+		}
+	}
 
 	keyChanges, err := r.previewAPIKeys(ctx, db, view)
 	if err != nil {
@@ -256,12 +264,12 @@ func confirm(cmd *cobra.Command, question string) error {
 	return err
 }
 
-// walkLog calls each for everything that the log has recorded, in order.
-func walkLog(view *index.View, each func(assertion.Event) error) error {
+// walkLog calls each for everything that the log has recorded, in order, or only for some kinds.
+func walkLog(view *index.View, each func(assertion.Event) error, kinds ...assertion.Kind) error {
 	const page = 500
 	var after assertion.Position
 	for {
-		events, more, err := view.Records(after, page)
+		events, more, err := view.Records(after, page, kinds...)
 		if err != nil {
 			return err
 		}
@@ -338,6 +346,13 @@ func (r *restoreRun) add(ctx context.Context, view *index.View, e assertion.Even
 	}
 	if about, ok := newestCounts(entry); ok && r.newest[about] != e.Commit.Position {
 		return nil
+	}
+	if p, ok := entry.(*assertion.Schema); ok && !p.Removed && r.schemas != nil {
+		if r.schemas[p.Name] == nil {
+			r.done.Existing++
+			return nil
+		}
+		entry = r.schemas[p.Name]
 	}
 	if revocation, ok := entry.(*assertion.Revocation); ok && !revocation.Signed() {
 		return r.addRevocation(ctx, revocation, e.Commit, admission)

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/importer"
 	"github.com/stemedb/stemedb/importer/exports"
+	"github.com/stemedb/stemedb/importer/schemacheck"
 	"github.com/stemedb/stemedb/importer/table"
 )
 
@@ -60,6 +61,9 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 		return fmt.Errorf("nothing was sent: %w", err)
 	}
 	if errors.Is(err, errRemovalsNotConfirmed) || errors.Is(err, exports.ErrMissesErasures) {
+		return err
+	}
+	if errors.Is(err, schemacheck.ErrChangesValues) {
 		return err
 	}
 	if err != nil {

@@ -45,6 +45,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/decisions/report":       auth.Read,
 		"GET /v1/query":                  auth.Read,
 		"GET /v1/search":                 auth.Read,
+		"POST /v1/predicates/check":      auth.Read,
 		"POST /v1/spellings":             auth.Read,
 		"POST /v1/search":                auth.Read,
 		"GET /v1/answer":                 auth.Read,

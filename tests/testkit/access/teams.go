@@ -100,6 +100,7 @@ func TeamRoutes() map[string]Calls {
 		"POST /v1/imports/{hash}":     {`/v1/imports/{shared} {"action":"note"}`},
 		"POST /v1/search":             {`{"vector":[1,0]}`},
 		"POST /v1/sources":            {`{"hash":"{shared}","title":"Page 42"}`},
+		"POST /v1/predicates/check":   {Closed},
 		"POST /v1/spellings":          {`{"subjects":["{subject}s"],"predicates":["Zebr fee"],"sources":["zebr memo"]}`},
 		"POST /v1/supersede":          {"{retraction}"},
 		"POST /v1/texts/extract":      {`{"passages":["{passage}"],"agent_id":"{agent}"}`},
