@@ -23,39 +23,77 @@ func (p *planner) keepOrder(planned *v1.PlannedClaim, old *assertion.Claim) erro
 	if err != nil {
 		return err
 	}
-	twin := *stored
-	twin.Commit = old.Commit
 
-	later := p.reordered(stored, &twin)
-	if later == nil {
-		return nil
+	later, err := p.reordered(stored, old)
+	if later == nil || err != nil {
+		return err
 	}
 
-	stored.Timestamp--
-	if !p.isDated() && old.Timestamp > 1 && p.reordered(stored, &twin) == nil {
-		planned.Timestamp--
-		return nil
+	if !p.isDated() && old.Timestamp > 1 {
+		stored.Timestamp--
+		if still, err := p.reordered(stored, old); still == nil || err != nil {
+			planned.Timestamp--
+			return err
+		}
 	}
 	return &fault.Error{Code: assertion.CodeInvalidField, Field: "corrects",
 		Detail: fmt.Sprintf("the correction cannot take the place of %s, because it would come after %s, which has the same second", old.Hash.Short(), later.Hash.Short()),
 		Fix:    "retract the wrong claim instead, or give the correction a date before that second"}
 }
 
-// reordered returns a staying claim that the lens would rank otherwise against a correction than against its twin,
-// which has the same content and was stored in the place of the wrong claim. It returns nil if there is none.
-func (p *planner) reordered(correction, twin *assertion.Claim) *assertion.Claim {
+// reordered returns a staying claim that the lens would rank otherwise against a correction than if that had been
+// stored in the place of the old claim. It returns nil if there is none.
+func (p *planner) reordered(correction, old *assertion.Claim) (found *assertion.Claim, _ error) {
 	for _, c := range p.staying {
-		if c.Timestamp != twin.Timestamp {
+		if c.Timestamp+1 < old.Timestamp || c.Timestamp > old.Timestamp+1 {
 			continue
 		}
 
 		replaces := p.outranks // it does not matter which of two equal claims is the repetition
-		if c.Qualifiers().Denies != twin.Qualifiers().Denies {
-			replaces = p.silences
+		rival, twin := c, inPlace(correction, old)
+		if c.Qualifiers().Denies != correction.Qualifiers().Denies {
+			// A value and its denial meet only once both are right, so the first correction may have passed the other.
+			rivalsFirst, err := p.firstVersion(c)
+			if err != nil {
+				return nil, err
+			}
+			twinsFirst, err := p.firstVersion(old)
+			if err != nil {
+				return nil, err
+			}
+			replaces, rival, twin = p.silences, inPlace(c, rivalsFirst), inPlace(correction, twinsFirst)
 		}
-		if replaces(c, correction) != replaces(c, twin) || replaces(correction, c) != replaces(twin, c) {
-			return c
+		if replaces(c, correction) != replaces(rival, twin) || replaces(correction, c) != replaces(twin, rival) {
+			return c, nil
 		}
 	}
-	return nil
+	return found, nil
+}
+
+// firstVersion returns the claim whose place a claim has taken, through any number of corrections, or else that claim.
+func (p *planner) firstVersion(c *assertion.Claim) (*assertion.Claim, error) {
+	for _, earlier := range p.withdrawn {
+		if earlier.Timestamp != c.Timestamp && earlier.Timestamp != c.Timestamp+1 {
+			continue
+		}
+		if err := p.Step(); err != nil {
+			return nil, err
+		}
+
+		by, err := p.replacementOf(earlier)
+		if err != nil {
+			return nil, err
+		}
+		if by != nil && *by == c.Hash {
+			c = earlier
+		}
+	}
+	return c, nil
+}
+
+// inPlace returns a claim with the date of another, and its position in the log.
+func inPlace(c, of *assertion.Claim) *assertion.Claim {
+	moved := *c
+	moved.Timestamp, moved.Commit = of.Timestamp, of.Commit
+	return &moved
 }

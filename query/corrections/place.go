@@ -121,7 +121,7 @@ func (p *planner) inPlaceOf(i int, old *assertion.Claim) (v1.PlannedClaim, error
 
 	when := periodOf(given)
 	if !given.Qualifiers().Timed() && !p.onlyDropsPeriod(given, old) {
-		when = p.periodOfNamed(old, p.staying)
+		when = p.periodInPlaceOf(old, planned.SourceHash)
 		p.give(&planned, when)
 	}
 	if !p.isDated() {
@@ -130,6 +130,16 @@ func (p *planner) inPlaceOf(i int, old *assertion.Claim) (v1.PlannedClaim, error
 	p.out.Past = p.out.Past || p.isPast(old)
 	err := p.keepOrder(&planned, old)
 	return planned, err
+}
+
+// periodInPlaceOf returns the period of a correction from a source. It ends where later values took over, unless those
+// replace the correction as they replaced the old claim.
+func (p *planner) periodInPlaceOf(old *assertion.Claim, source assertion.Hash) period {
+	inItsSecond := func(c *assertion.Claim) bool { return c.Timestamp == old.Timestamp && p.outranks(c, old) }
+	if source != old.SourceHash || p.Overrule || p.isDated() || slices.ContainsFunc(p.staying, inItsSecond) {
+		return p.periodOfNamed(old, p.staying)
+	}
+	return p.periodOfNamed(old, keep(p.staying, func(c *assertion.Claim) bool { return c.Shortens(&old.Assertion) && c.Object == old.Object }))
 }
 
 // onlyDropsPeriod reports whether a claim says what it corrects by hash, so that only the period can have been wrong.

@@ -26,6 +26,8 @@ type planner struct {
 
 	// own are the agent's claims on the question that are not withdrawn, newest first.
 	own []*assertion.Claim
+	// withdrawn are the others, the last in the log first.
+	withdrawn []*assertion.Claim
 	// lastOnSource is its newest claim from the source of the correction, even if that is withdrawn, or nil.
 	lastOnSource *assertion.Claim
 	// named are the claims that the request singles out, and targets all that go.
@@ -168,6 +170,7 @@ func (p *planner) readOwn() error {
 		}
 	}
 	slices.SortFunc(p.own, assertion.NewestFirst)
+	slices.SortFunc(p.withdrawn, func(a, b *assertion.Claim) int { return b.Commit.Compare(a.Commit.Position) })
 	return nil
 }
 
@@ -181,7 +184,9 @@ func (p *planner) take(c *assertion.Claim) {
 	if c.SourceHash == p.given().SourceHash && (p.lastOnSource == nil || assertion.NewerClaim(c, p.lastOnSource)) {
 		p.lastOnSource = c
 	}
-	if !c.Superseded {
+	if c.Superseded {
+		p.withdrawn = append(p.withdrawn, c)
+	} else {
 		p.own = append(p.own, c)
 	}
 }

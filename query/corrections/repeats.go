@@ -22,13 +22,9 @@ func (p *planner) earlierResult() (*v1.PlannedClaim, error) {
 		return nil, nil
 	}
 
-	supersessions, err := p.View.Supersessions(p.named[0].Hash)
-	if err != nil || len(supersessions) == 0 {
+	by, err := p.replacementOf(p.named[0])
+	if by == nil || err != nil {
 		return nil, err
-	}
-	by := supersessions[len(supersessions)-1].Entry.By
-	if by == nil {
-		return nil, nil
 	}
 	stored, err := p.find(*by)
 	if err != nil || stored == nil {
@@ -55,6 +51,15 @@ func (p *planner) earlierResult() (*v1.PlannedClaim, error) {
 		return nil, err
 	}
 	return &planned, nil
+}
+
+// replacementOf returns the hash of the claim that has replaced a withdrawn one, or nil.
+func (p *planner) replacementOf(c *assertion.Claim) (*assertion.Hash, error) {
+	supersessions, err := p.View.Supersessions(c.Hash)
+	if err != nil || len(supersessions) == 0 {
+		return nil, err
+	}
+	return supersessions[len(supersessions)-1].Entry.By, nil
 }
 
 // makeItCount gives a claim an event mark if it needs one. A target that the claim only repeats stays.

@@ -40,8 +40,8 @@ type twins struct {
 	*rand.Rand
 	name, predicate string
 	lines           []*line
-	// timed says that some claims have periods. A corrected one ends where the next began, so it is a previous value
-	// in another way than its twin, and stays ended if the next one is retracted.
+	// timed says that some claims have periods. A corrected one ends where the next of its second began, so it is a
+	// previous value in another way than its twin, and stays ended if the next one is retracted.
 	timed bool
 }
 
@@ -73,12 +73,7 @@ func (w *twins) draw() {
 	source := w.pick("lease", "lease", "lease", "porter")
 	for _, value := range values[:count] {
 		l := &line{source: source, value: value, date: date, marks: marks}
-
-		// Of a value and its denial in one second, the first to be corrected cannot know that their order matters.
-		hasOpposite := slices.ContainsFunc(w.lines, func(other *line) bool {
-			return other.typo != "" && other.value == value && other.date == date && other.marks[assertion.MetaDenies] != marks[assertion.MetaDenies]
-		})
-		if w.IntN(3) == 0 && !hasOpposite {
+		if w.IntN(3) == 0 {
 			l.typo = fmt.Sprint("typo ", string(rune('a'+len(w.lines))))
 		}
 		w.lines = append(w.lines, l)
@@ -285,4 +280,37 @@ func TestACorrectionKeepsItsPlaceWithinASecondOrIsRefused(t *testing.T) {
 			t.Errorf("%+v: it is dated %d (%v)", c, date, err)
 		}
 	}
+}
+
+func TestAValueAndItsDenialKeepTheirOrderWhenBothAreCorrected(t *testing.T) {
+	f := querytest.Empty(t)
+	for i, order := range [][]int{{0, 1}, {1, 0}} {
+		w := twins{Fixture: f, name: fmt.Sprint("yard ", i), predicate: "oldest", lines: []*line{
+			{source: "lease", value: "elm", typo: "eml", date: firstDay},
+			{source: "lease", value: "elm", typo: "lem", date: firstDay, marks: map[string]any{assertion.MetaDenies: true}},
+		}}
+
+		var wrong []assertion.Hash
+		for _, l := range w.lines {
+			wrong = append(wrong, w.store(w.claim(w.name, l, l.typo)))
+			w.store(w.claim(w.name+" twin", l, l.value))
+		}
+		for _, j := range order {
+			if _, done := w.correct(w.lines[j], wrong[j]); !done {
+				t.Errorf("in the order %v, the correction of line %d is refused", order, j)
+			}
+		}
+		w.compare("after the corrections")
+	}
+}
+
+func TestACorrectedPeriodGoesOnIfTheNextValueIsRetracted(t *testing.T) {
+	d := diary{querytest.Empty(t), t}
+	wrong, next := d.draft("Eev", 4, `{"valid_from":"1990"}`), d.draft("Max", 2, `{"valid_from":"1995"}`)
+	d.store(wrong, next)
+	d.correct(wrong, "Eve", v1.CorrectRequest{})
+	d.expects(0, "Max")
+
+	(&twins{Fixture: d.Fixture}).withdraw(next.ContentHash(), nil, d.Store.Clock)
+	d.expects(0, "Eve")
 }
