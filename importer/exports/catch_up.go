@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/importer/table"
 )
 
@@ -56,27 +57,39 @@ func (t *erasureTraces) note(r *export.Record) {
 // namesAfter returns parts of an erasure with the names that were erased after a log index.
 func (t *erasureTraces) namesAfter(index uint64) (parts []*assertion.Erasure) {
 	for _, record := range t.blocks {
-		blocks := record.Entry.(*assertion.Erasure).Blocks
-		var names []assertion.NameHash
-		for _, block := range blocks {
-			if block.Of == assertion.BlockName || block.Of == assertion.BlockMention {
-				names = append(names, assertion.NameHash{Hash: block.Hash, Length: block.Length})
-			}
-		}
-
-		inUse := slices.ContainsFunc(names, func(name assertion.NameHash) bool { return t.namesInUse[name] })
-		if record.Commit.Index <= index || len(names) == 0 || inUse {
+		names, blocks := t.erasedBy(record.Entry.(*assertion.Erasure))
+		if record.Commit.Index <= index || len(names) == 0 {
 			continue
 		}
 
 		// Each part takes a pass over all records, so it gets as many names as it holds.
-		if len(parts) == 0 || len(parts[len(parts)-1].Blocks)+len(blocks) > assertion.MaxErased {
+		if len(parts) == 0 || !hasRoom(parts[len(parts)-1], len(names)+len(blocks)) {
 			parts = append(parts, new(assertion.Erasure))
 		}
 		last := parts[len(parts)-1]
 		last.Names, last.Blocks = append(last.Names, names...), append(last.Blocks, blocks...)
 	}
 	return parts
+}
+
+func hasRoom(part *assertion.Erasure, hashes int) bool {
+	return len(part.Names)+len(part.Blocks)+hashes <= assertion.MaxErased
+}
+
+// erasedBy returns the names among some blocks that are not in use again, and the blocks that go with them.
+func (t *erasureTraces) erasedBy(e *assertion.Erasure) (names []assertion.NameHash, blocks []assertion.Block) {
+	blocks = e.Blocks
+	for _, block := range e.Blocks {
+		name := assertion.NameHash{Hash: block.Hash, Length: block.Length}
+		switch {
+		case block.Of != assertion.BlockName && block.Of != assertion.BlockMention:
+		case t.namesInUse[name]: // nobody can tell which blocks of subjects are its own
+			blocks = nil
+		default:
+			names = append(names, name)
+		}
+	}
+	return names, blocks
 }
 
 // catchUp is what a cluster must erase beyond the erasures that a file has.
@@ -130,7 +143,9 @@ func planCatchUp(ctx context.Context, file *contents, to Cluster, o SignedOption
 		return nil, fmt.Errorf("%w, so nothing was changed: it stores %s that the export's database has erased; add --mirror to erase them here too, "+
 			"or --keep-erased to import the rest and erase nothing", ErrMissesErasures, table.Count(len(c.claims), "claim"))
 	}
-	return &catchUp{advances: c.advances}, c.checkExpired(ctx, to)
+
+	// Decisions and aliases may have an erased name. The record stays before it, so that a mirror's next import erases them.
+	return &catchUp{advances: c.advances && len(c.names) == 0}, c.checkExpired(ctx, to)
 }
 
 // heldClaims returns the stored claims of which a file has a tombstone, but not the erasure.
@@ -168,6 +183,10 @@ func held(ctx context.Context, to Cluster, entries ...assertion.Entry) (position
 	answer, err := to.RestoreInOrder(ctx, request)
 	if _, forbidden := asForbidden(err); forbidden {
 		return nil, nil
+	}
+	if errors.Is(err, client.Code(assertion.CodeUnknownField)) {
+		return nil, fmt.Errorf("%w, because its node is too old to say whether it stores what the export has erased; "+
+			"upgrade the node, or add --keep-erased to import the file and erase nothing", ErrMissesErasures)
 	}
 	if err := refusalIn(answer, err); err != nil {
 		return nil, fmt.Errorf("ask whether the cluster stores what the export has erased: %w", err)

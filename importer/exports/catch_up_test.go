@@ -18,6 +18,8 @@ func blocksOf(name string) *assertion.Erasure {
 func TestOnlyAMirrorErasesWhatAWholeExportHasTombstonesOf(t *testing.T) {
 	erased := logOf(erasedClaim("a"), erasedClaim("b"), blocksOf("Ann"))
 	withErasure := logOf(erasedClaim("a"), &assertion.Erasure{ID: "e", Reason: "asked", Claims: []assertion.Hash{hashOf("a")}})
+	two := blocksOf("Ann")
+	two.Blocks = append(two.Blocks, blocksOf("Bo").Blocks...)
 	const rest = "restore tombstone tombstone, restore erasure"
 	for name, c := range map[string]struct {
 		log      original
@@ -26,14 +28,18 @@ func TestOnlyAMirrorErasesWhatAWholeExportHasTombstonesOf(t *testing.T) {
 		options  SignedOptions
 		requests string
 	}{
-		"a move":                    {log: erased, held: "z", requests: rest},
-		"a move into a mirror":      {log: erased, held: "z", options: SignedOptions{Mirror: true}, requests: rest},
-		"a copy":                    {log: erased, held: "b"},
-		"a partner":                 {log: erased, held: "b", options: SignedOptions{KeepErased: true}, requests: rest},
-		"a mirror":                  {log: erased, held: "b", options: SignedOptions{Mirror: true}, requests: "erase 0 claims and 1 names, erase 1 claims and 0 names, " + rest},
-		"changes with the erasure":  {log: withErasure, since: 1, held: "a", requests: "erase 1 claims and 0 names, restore tombstone"},
-		"changes without it":        {log: erased, since: 1, held: "a"},
-		"a partner's changes":       {log: withErasure, since: 1, held: "a", options: SignedOptions{KeepErased: true}, requests: "restore tombstone"},
+		"a move":                   {log: erased, held: "z", requests: rest},
+		"a move into a mirror":     {log: erased, held: "z", options: SignedOptions{Mirror: true}, requests: rest},
+		"a copy":                   {log: erased, held: "b"},
+		"a partner":                {log: erased, held: "b", options: SignedOptions{KeepErased: true}, requests: rest},
+		"a mirror":                 {log: erased, held: "b", options: SignedOptions{Mirror: true}, requests: "erase 0 claims and 1 names, erase 1 claims and 0 names, " + rest},
+		"changes with the erasure": {log: withErasure, since: 1, held: "a", requests: "erase 1 claims and 0 names, restore tombstone"},
+		"changes without it":       {log: erased, since: 1, held: "a"},
+		"a partner's changes":      {log: withErasure, since: 1, held: "a", options: SignedOptions{KeepErased: true}, requests: "restore tombstone"},
+		"one of two names that is used again": {
+			log: logOf(erasedClaim("b"), two, &assertion.Alias{Name: "ann", Canonical: "x"}), held: "b", options: SignedOptions{Mirror: true},
+			requests: "erase 0 claims and 1 names, erase 1 claims and 0 names, aliases ann, restore tombstone, restore erasure",
+		},
 		"a name that is used again": {log: erased.then(&assertion.Alias{Name: "ann", Canonical: "x"}), held: "b", options: SignedOptions{Mirror: true}, requests: "erase 1 claims and 0 names, aliases ann, " + rest},
 	} {
 		to := &script{held: []assertion.Hash{hashOf(c.held)}}
@@ -85,4 +91,21 @@ func TestAFileOfChangesMustContinueTheLastImport(t *testing.T) {
 func TestAMirrorFollowsAReopening(t *testing.T) {
 	reopened := scenario{log: logOf(decides("a", "first"), reopens("a", "doubt")), requests: "decisions, decisions first@1 doubt@2!", outcome: "2 created"}
 	reopened.check(t, "a whole export", SignedOptions{Mirror: true})
+}
+
+func TestAMirrorErasesTheNamesThatAPlainImportHasPassedOver(t *testing.T) {
+	to, log := new(script), logOf(decides("a", "1"), decides("b", "2"), blocksOf("Ann"))
+	for _, step := range []struct {
+		log    original
+		mirror bool
+	}{{log[:1], false}, {log, false}, {log, true}} {
+		file := step.log.exportWith(t, export.Header{Version: export.Version, ClusterID: "c", Index: step.log[len(step.log)-1].Commit.Index})
+		if _, err := Signed(t.Context(), bytes.NewReader(file), to, SignedOptions{Mirror: step.mirror, Confirm: func(Removals) error { return nil }}); err != nil {
+			t.Fatal(err)
+		}
+
+		if requests := strings.Join(to.requests, ", "); strings.Contains(requests, "erase 0 claims and 1 names") != step.mirror {
+			t.Errorf("as a mirror: %t: the requests are %q", step.mirror, requests)
+		}
+	}
 }
