@@ -23,13 +23,17 @@ import (
 // screeningTime is for how long after a refusal on arrival the connections are screened.
 const screeningTime = time.Second
 
+// emptyBuffer is how much net/http reads if it holds no byte of the next request. Otherwise the rest of that request
+// could pass for a whole one, and its beginning would be joined to the next, which a proxy may have from another client.
+const emptyBuffer = 4 << 10
+
 // screenedConn is a client's connection, above its TLS if it has any.
 type screenedConn struct {
 	net.Conn
 	// accepted is the connection below TLS.
 	accepted net.Conn
 	server   *Server
-	// awaitsRequest says that net/http has answered a request, and that its next Read begins another.
+	// awaitsRequest says that net/http has answered a request, and has not read since.
 	awaitsRequest atomic.Bool
 }
 
@@ -80,7 +84,7 @@ func (c *screenedConn) CloseWrite() error {
 func (c *screenedConn) Read(p []byte) (int, error) {
 	for {
 		n, err := c.Conn.Read(p)
-		if !c.awaitsRequest.Swap(false) || err != nil || !c.server.isScreening() {
+		if !c.awaitsRequest.Swap(false) || len(p) != emptyBuffer || err != nil || !c.server.isScreening() {
 			return n, err
 		}
 
@@ -152,21 +156,22 @@ type earlyExchange struct {
 
 var earlyExchanges = sync.Pool{New: func() any { return &earlyExchange{header: http.Header{}} }}
 
-// parse returns nil unless the bytes are exactly one request, after whose answer the connection stays open.
+// parse returns nil unless the bytes are exactly one request of a known length, whose answer has a body and leaves
+// the connection open.
 func (e *earlyExchange) parse(received []byte) *http.Request {
 	clear(e.header)
+	e.response = e.response[:0]
 	e.received.Reset(received)
 	e.buffered.Reset(&e.received)
 
 	r, err := http.ReadRequest(&e.buffered)
-	if err != nil || r.Proto != "HTTP/1.1" || r.Close {
+	if err != nil || r.Proto != "HTTP/1.1" || r.Close || r.Method == http.MethodHead || r.ContentLength < 0 {
 		return nil
 	}
 	if _, err := io.Copy(io.Discard, r.Body); err != nil || e.buffered.Buffered()+e.received.Len() > 0 {
 		return nil
 	}
 
-	r.ContentLength = 0 // nothing is left to linger for
 	return r
 }
 
@@ -174,7 +179,7 @@ func (e *earlyExchange) Header() http.Header { return e.header }
 
 // WriteHeader needs no escaping, since no header has a client's text but the request's id, which has been checked.
 func (e *earlyExchange) WriteHeader(int) {
-	e.response = append(e.response[:0], "HTTP/1.1 503 Service Unavailable\r\n"...)
+	e.response = append(e.response, "HTTP/1.1 503 Service Unavailable\r\n"...)
 	for name, values := range e.header {
 		e.response = append(append(append(append(e.response, name...), ": "...), values[0]...), "\r\n"...)
 	}

@@ -180,4 +180,12 @@ func TestPipelinedRequestsAreAnsweredInOrderDuringAFlood(t *testing.T) {
 	if first != http.StatusServiceUnavailable || second != http.StatusOK || third != http.StatusBadRequest {
 		t.Errorf("the responses are %d, %d and %d", first, second, third)
 	}
+
+	// The first byte of the next method comes with the request before it.
+	f.refuseEarly(flood)
+	f.say(quiet + "X")
+	f.hear()
+	if status, _, body, _ := f.exchange(flood); status != http.StatusMethodNotAllowed {
+		t.Errorf("XGET got %d: %s", status, body)
+	}
 }
