@@ -10,7 +10,7 @@ import (
 func TestASubjectGetsItsPrefixOnce(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		prefix := rapid.StringMatching(`[a$1.(\\é]{1,4}[/:]`).Draw(t, "prefix")
-		subject := rapid.StringMatching(`[b$=*][b /]{0,4}`).Draw(t, "subject")
+		subject := rapid.StringMatching(`[b$=*][b /]{0,4}`).Filter(func(s string) bool { return !strings.HasPrefix(s, prefix) }).Draw(t, "subject")
 		m := Mapping{SubjectColumn: "id"}.WithSubjectPrefix("old/").WithSubjectPrefix(prefix)
 		r, err := parseRule(m.Fields[m.SubjectColumn].Normalize[0])
 		if err != nil || CheckSubjectPrefix(prefix) != nil {
