@@ -27,6 +27,8 @@ var keepAbsentSources = table.Way{Effect: "let the sources that the file lacks k
 type importAnswer struct {
 	importChoices `yaml:",inline"`
 	Sheet         string                           `yaml:"sheet"`
+	HeaderRow     int                              `yaml:"header_row"`
+	LastRow       int                              `yaml:"last_row"`
 	RowsAsList    bool                             `yaml:"rows_as_list"`
 	Skip          []mapping.Condition              `yaml:"skip"`
 	Columns       map[string]mapping.ColumnOptions `yaml:"columns"`
@@ -65,6 +67,7 @@ func (f *importForm) withAnswers(m mapping.Mapping) (mapping.Mapping, error) {
 
 		answer.applyTo(&m)
 		m.File.Sheet = cmp.Or(answer.Sheet, m.File.Sheet)
+		m.File.HeaderRow, m.File.LastRow = cmp.Or(answer.HeaderRow, m.File.HeaderRow), cmp.Or(answer.LastRow, m.File.LastRow)
 		m.RowsAsList = m.RowsAsList || answer.RowsAsList
 		m.Skip = mapping.AddConditions(m.Skip, answer.Skip...)
 		for name, chosen := range answer.Columns {
@@ -72,6 +75,7 @@ func (f *importForm) withAnswers(m mapping.Mapping) (mapping.Mapping, error) {
 			o.ObjectType, o.DecimalMark = cmp.Or(chosen.ObjectType, o.ObjectType), cmp.Or(chosen.DecimalMark, o.DecimalMark)
 			o.Ordered, o.ShortYears = cmp.Or(chosen.Ordered, o.Ordered), cmp.Or(chosen.ShortYears, o.ShortYears)
 			columns[name] = o
+			m.File.Remembered.DecimalMarks = m.File.Remembered.DecimalMarks && chosen.DecimalMark == ""
 		}
 	}
 	return m, nil

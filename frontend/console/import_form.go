@@ -146,7 +146,8 @@ func (f *importForm) fileOptions() (table.Options, error) {
 	return table.Options{
 		Format: table.Format(f.Get("format")), Rows: strings.TrimSpace(f.Get("rows")),
 		Sheet: cmp.Or(f.Get("sheet"), answered.File.Sheet), Encoding: f.Get("encoding"), Separator: f.Get("separator"), Quotes: f.Get("quotes"),
-		Unescape: f.Get("unescape") != "", HeaderRow: header, LastRow: last, ColumnNames: f.list("column_names"),
+		Unescape: f.Get("unescape") != "", HeaderRow: cmp.Or(answered.File.HeaderRow, header), LastRow: cmp.Or(answered.File.LastRow, last),
+		ColumnNames: f.list("column_names"),
 	}, err
 }
 

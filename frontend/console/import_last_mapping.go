@@ -113,6 +113,11 @@ func (f *importForm) lastMapping(ctx context.Context, known *settings.Settings, 
 		return nil, err
 	}
 	fitted, err := known.Fit(ctx, file, m)
+	if _, asks := errors.AsType[*table.Ambiguity](err); asks { // the answer completes the stored mapping
+		f.Last.Used = true
+		f.Set("source_column", m.SourceColumn)
+		return nil, err
+	}
 	if err != nil {
 		f.Del("as_before")
 		if !errors.Is(err, settings.ErrOtherTable) || f.Get("source_column") == "" { // tables with a column of sources often cite the same ones

@@ -1,5 +1,5 @@
 // Package basis asks a cluster for what an edition is read against: the descriptions of its predicates,
-// the values of the last edition, and the order of day and month in the source's dates.
+// the values of the last edition, and what the source's earlier files have settled (history.go).
 // Package table draws the conclusions.
 //
 // Invariants

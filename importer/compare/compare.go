@@ -91,6 +91,8 @@ type comparer struct {
 	refused   refusedParts
 	// beyondPage is the first subject that loses values which a later page of a download may have.
 	beyondPage string
+	// emptied counts the values that go from rows which stay, by predicate.
+	emptied map[string]int
 	// screen finds the blocked claims, and blockedRows are the rows that have some.
 	screen      delivery.Screen
 	blockedRows map[int]bool
@@ -120,7 +122,7 @@ type source struct {
 
 func newComparer(r Request, reader Reader) *comparer {
 	return &comparer{
-		Request: r, reader: reader, columns: columnCounts{}, preferred: map[string][]assertion.Hash{},
+		Request: r, reader: reader, columns: columnCounts{}, emptied: map[string]int{}, preferred: map[string][]assertion.Hash{},
 		result: &Comparison{
 			Report: Report{First: true, Changes: []Change{}}, KeepsDates: r.Plan.Dated(), history: map[sourceCell][]assertion.Hash{},
 			Memo: Memo{Index: r.Index, StatingSources: map[string]bool{}, StatedPredicates: map[string]bool{}},
@@ -162,6 +164,7 @@ func Compare(ctx context.Context, r Request, reader Reader) (*Comparison, error)
 			return nil, err
 		}
 	}
+	c.checkEmptyFields()
 	c.keepSourcesTogether()
 	if line := c.refused.unknownLine; line > 0 && c.result.Report.Kept > 0 {
 		c.remark("the subject of line %d cannot be read, so all that the file lacks is kept; correct that line and import the file again", line)
@@ -334,15 +337,16 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 	c.count(s, key, &change)
 	c.columns.add(key.predicate, &change)
 	if change.kind == Removed {
-		countLacking(part, key)
+		c.countLacking(part, key)
 	}
 }
 
 // countLacking counts a stored cell that the file lacks.
-func countLacking(part *chunk, key cellKey) {
+func (c *comparer) countLacking(part *chunk, key cellKey) {
 	part.source.lackingCells++
 	if part.blankSubjects[key.subject] {
 		part.source.emptiedCells++
+		c.emptied[key.predicate]++
 	}
 }
 

@@ -13,7 +13,8 @@ type Consent string
 
 // The kinds of consent.
 const (
-	// AllowRemovals accepts an edition that removes more than half of what a source stated, or that renumbers matched records.
+	// AllowRemovals accepts an edition that removes more than half of what a source stated or the values of a
+	// field that no record has, or that renumbers matched records.
 	AllowRemovals Consent = "allow-removals"
 	// AllowEarlier accepts an edition whose timestamp is before that of the current one.
 	AllowEarlier Consent = "allow-earlier"
@@ -22,6 +23,9 @@ const (
 	// Prune retracts the sources that the last edition had in its column of sources, and this one lacks.
 	Prune Consent = "prune"
 )
+
+// handful is how many emptied cells are ordinary edits.
+const handful = 5
 
 // needConsent notes that the edition needs a consent. If the user has not given it, the first such reason
 // becomes Comparison.MissingConsent.
@@ -68,7 +72,6 @@ func (c *comparer) checkDate(s *source) {
 // A handful of emptied cells in rows that are still there are ordinary edits to a small file, and no sign
 // that it was cut short. They do not count, unless they alone are more than half or nothing is left.
 func (c *comparer) checkRemovals(s *source) {
-	const handful = 5
 	before, lacking, emptied := s.storedCells, s.lackingCells, s.emptiedCells
 	if emptied > handful || lacking == before || 2*emptied > before {
 		emptied = 0
@@ -79,4 +82,20 @@ func (c *comparer) checkRemovals(s *source) {
 	reason := fmt.Sprintf("the file lacks %d of the %s that the source %s has stated, which is more than half; "+
 		"check that it is complete, and add --%s if it is", lacking, table.Count(before, "value"), table.Quote(s.Name), AllowRemovals)
 	c.needConsent(AllowRemovals, reason)
+}
+
+// checkEmptyFields asks for consent to a file in which more than a handful of values go because no record has their field.
+func (c *comparer) checkEmptyFields() {
+	predicates, values := c.Plan.EmptiedPredicates(), 0
+	for stored, count := range c.emptied {
+		isStored := func(name string) bool { return c.refused.question("", name) == c.refused.question("", stored) }
+		if slices.ContainsFunc(predicates, isStored) {
+			values += count
+		}
+	}
+
+	if values > handful {
+		c.needConsent(AllowRemovals, fmt.Sprintf("no record has %s, which would retract %s; check that the field was not renamed, and add --%s if it is empty",
+			table.List(c.Plan.Mapping().File.Empty), table.Count(values, "value"), AllowRemovals))
+	}
 }

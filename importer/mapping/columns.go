@@ -31,6 +31,8 @@ type valueColumn struct {
 	counts    map[table.Type]int // of the claims, for the report
 	// samples are its first claims that are no texts, if it is mixed.
 	samples []Sample
+	// versions are some of its numbers that end in .9 or .10.
+	versions map[string]bool
 	// inLastEdition says that the last edition has values in it.
 	inLastEdition bool
 	// dateFormat is the one that the mapping gives, and ownDateFormat says that it is given for this column alone.

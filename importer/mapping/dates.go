@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/stemedb/stemedb/importer/basis"
 	"github.com/stemedb/stemedb/importer/table"
 )
 
@@ -294,4 +295,13 @@ func (d *dateColumn) remarks(years table.ShortYears) (remarks []string) {
 
 // DateOrders returns the orders to remember for a source: those of its earlier files, with the ones that this
 // file has proved or was given. The caller must not change them.
-func (p *Plan) DateOrders(source string) DateOrders { return p.dateOrders[source] }
+// They also say whether last days count.
+func (p *Plan) DateOrders(source string) DateOrders {
+	if !p.lastDays {
+		return p.dateOrders[source]
+	}
+
+	orders := DateOrders{basis.PeriodEnds: basis.LastDay}
+	maps.Copy(orders, p.dateOrders[source])
+	return orders
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,6 +17,9 @@ import (
 type knownCluster struct {
 	description assertion.Schema
 	orders      map[string]DateOrders
+	layout      basis.Layout
+	subjects    []string
+	lastImport  basis.ImportTimes
 	requests    int
 	err         error
 }
@@ -35,6 +39,18 @@ func (*knownCluster) UsedTime(context.Context, string, string, []uint64) (uint64
 func (c *knownCluster) DateOrders(_ context.Context, source string) (map[string]table.DateFormat, error) {
 	c.requests++
 	return c.orders[source], nil
+}
+
+func (c *knownCluster) LastLayout(context.Context, string) (basis.Layout, error) {
+	return c.layout, nil
+}
+
+func (c *knownCluster) HasSubject(_ context.Context, _, subject string) (bool, error) {
+	return slices.Contains(c.subjects, subject), nil
+}
+
+func (c *knownCluster) LastImportOf(context.Context, string, string) (basis.ImportTimes, error) {
+	return c.lastImport, nil
 }
 
 func datesIn(order string) *knownCluster {

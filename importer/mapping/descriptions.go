@@ -13,6 +13,7 @@ import (
 
 // Lookup tells a plan what the cluster knows about its predicates and sources. A basis.ClusterLookup is one.
 type Lookup interface {
+	History
 	// Description returns that of a predicate, or nil.
 	Description(ctx context.Context, predicate string) (*assertion.Schema, error)
 	// DateOrders returns the orders of day and month in a source's earlier files, by column.

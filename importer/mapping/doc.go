@@ -8,8 +8,10 @@
 // Invariants
 //   - A file that can be read in more than one way gives no plan.
 //     That includes rows that look like totals or notes (stray_rows.go), rows with the same question, source and time
-//     that differ (shared_keys.go), lists of numbers (sets.go), and years of two digits that would lie far ahead
+//     that differ (shared_keys.go), lists of numbers (sets.go), versions in a guess (versions.go), and years of two digits that would lie far ahead
 //     (short_years.go). The error is then a table.Ambiguity, each of whose ways is a key of the mapping.
+//   - What a schema or the source's earlier files have settled is not asked (history.go).
+//   - Periods that follow each other day by day include their last days (last_days.go).
 //   - A file and a mapping always give the same claims, in the order of their rows.
 //   - A plan refuses all that a node would refuse for the claim alone, such as a future time.
 //   - A bad cell or row is refused, and the rest is read. A refusal keeps the file's own cells.

@@ -27,6 +27,9 @@ func (c *Mapper) openTable(ctx context.Context, file *table.File) (_ *fieldTable
 	if t.table, err = table.Open(ctx, file, options, append(wanted, options.Optional...)); err != nil {
 		return nil, err
 	}
+	if len(options.Empty) > 0 {
+		t.notes = append(t.notes, "taken as empty, since no record has it this time: "+table.List(options.Empty))
+	}
 	for _, f := range c.recipe.fields {
 		var columns []int
 		var absent []string
@@ -49,7 +52,7 @@ func (c *Mapper) openTable(ctx context.Context, file *table.File) (_ *fieldTable
 		column, _ := t.index(condition.Column, "") // Open has found it
 		t.tested = append(t.tested, column)
 	}
-	t.table.Prepare = t.prepare
+	t.table.Prepare, t.table.IsData = t.prepare, t.keeps
 	return t, nil
 }
 

@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -54,11 +55,38 @@ func (p *Plan) recallTime(ctx context.Context, keyring string, candidates []uint
 		}
 	}
 
-	used, err := p.findUsedTime(ctx, candidates)
+	latestFirst := slices.SortedFunc(slices.Values(candidates), func(a, b uint64) int { return cmp.Compare(b, a) })
+	used, err := p.findUsedTime(ctx, latestFirst)
 	if used != 0 {
 		p.useEarlierTime(used)
 	}
 	return err
+}
+
+// renewTime gives a file that has returned to an earlier content its own time again, as a status that is open, closed
+// and open needs. That is so if the source's last import had a file of this name with a later date, and the file has
+// been modified since. Any other file may be an old copy. An edition needs none of this, because it is always the current one.
+func (p *Plan) renewTime(ctx context.Context, modified uint64) error {
+	remembered := p.mapper.timestamp
+	if !p.FileTime.Remembered || modified <= remembered || p.Basis != nil || p.lookup == nil {
+		return nil
+	}
+
+	sources, err := p.FirstSources(ctx, 1)
+	if len(sources) == 0 {
+		return err
+	}
+	last, err := p.lookup.LastImportOf(ctx, sources[0], filepath.Base(p.Path))
+	if err != nil {
+		return err
+	}
+
+	modifiedSince := modified > last.Dated && modified >= last.Stored
+	if last.Dated > remembered && modifiedSince {
+		p.useEarlierTime(modified)
+		p.FileTime.Remembered, p.FileTime.onDisk = false, false
+	}
+	return nil
 }
 
 func (p *Plan) useEarlierTime(seconds uint64) {

@@ -1,12 +1,14 @@
 package mapping
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -100,14 +102,10 @@ func (in *Input) Open(ctx context.Context, m Mapping, keyring string) (plan *Pla
 	if err != nil {
 		return nil, InvalidError{err}
 	}
-	if plan, err = openPlan(ctx, in.File, mapper); err != nil {
+	if plan, err = in.findColumns(ctx, mapper); err != nil {
 		return nil, err
 	}
-	plan.Path, plan.FileTime, plan.Basis = in.Path, fileTime, in.Basis
-	plan.lookup = in.Lookup
-	if in.Basis != nil {
-		plan.lookup = in.Basis
-	}
+	plan.Path, plan.FileTime, plan.Basis, plan.lookup = in.Path, fileTime, in.Basis, in.lookup()
 	if plan.Content, plan.secret, err = in.File.Identify(); err != nil {
 		return nil, err
 	}
@@ -118,11 +116,40 @@ func (in *Input) Open(ctx context.Context, m Mapping, keyring string) (plan *Pla
 	if err := plan.recallTime(ctx, keyring, in.EarlierTimes); err != nil {
 		return nil, err
 	}
+	if modified.Equal(in.Modified) {
+		if err := plan.renewTime(ctx, uint64(modified.Unix())); err != nil {
+			return nil, err
+		}
+	}
 	if plan.FileTime.Remembered {
 		origin = "remembered from the first import of this content"
 	}
 	plan.Understood = append(plan.Understood, "that is "+origin+"; --timestamp sets another")
 	return plan, nil
+}
+
+// lookup returns nil if there is no cluster to ask.
+func (in *Input) lookup() Lookup {
+	if in.Basis != nil {
+		return in.Basis
+	}
+	return in.Lookup
+}
+
+// findColumns is openPlan, but takes the fields for empty that only the source's earlier records had.
+func (in *Input) findColumns(ctx context.Context, mapper *Mapper) (*Plan, error) {
+	plan, err := openPlan(ctx, in.File, mapper)
+	if !errors.Is(err, table.ErrNoColumn) || in.lookup() == nil {
+		return plan, err
+	}
+
+	m := &mapper.mapping
+	empty, lookupErr := m.findEmptyFields(ctx, in.File, in.lookup())
+	if len(empty) == 0 {
+		return nil, cmp.Or(lookupErr, err)
+	}
+	m.File.Empty = slices.Concat(m.File.Empty, empty)
+	return openPlan(ctx, in.File, mapper)
 }
 
 // RememberTime keeps the time that Input.Plan chose, if it did. Call it before the claims are

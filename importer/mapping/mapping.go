@@ -93,8 +93,8 @@ type Mapping struct {
 	Skip   []Condition      `yaml:"skip,omitempty" json:",omitempty"`
 	// Keep names rows that are data although they look like totals or notes.
 	Keep []Condition `yaml:"keep,omitempty" json:",omitempty"`
-	// Guessed says that the mapping was proposed from the file alone.
-	Guessed bool `yaml:"-" json:"-"`
+	// Guessed says that a program has made the mapping from the file alone, so that nobody has looked at the columns.
+	Guessed bool `yaml:"guessed,omitempty" json:"-"`
 	// AllRows says that every row is meant as it stands, so that none is asked about. It is for tables that state no facts.
 	AllRows bool `yaml:"-" json:"-"`
 	// MaxFieldBytes bounds a computed cell; 0 is table.MaxRowBytes.
@@ -208,6 +208,22 @@ func (m *Mapping) validate() error {
 
 func (m *Mapping) columnDefaults() ColumnOptions {
 	return ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split, DateFormat: m.DateFormat, ShortYears: m.ShortYears}
+}
+
+// replaceMark gives the other decimal mark to all columns that have one mark.
+func (m *Mapping) replaceMark(mark string) {
+	replaced := func(given string) string {
+		if decimalMarks[given] != mark {
+			return given
+		}
+		return map[string]string{".": "comma", ",": "point"}[mark]
+	}
+
+	m.DecimalMark, m.Columns = replaced(m.DecimalMark), maps.Clone(m.Columns)
+	for name, o := range m.Columns {
+		o.DecimalMark = replaced(o.DecimalMark)
+		m.Columns[name] = o
+	}
 }
 
 // objectColumns are the columns whose cells become the objects of claims.

@@ -47,10 +47,15 @@ func (c *Mapper) parseBound(text string, format table.DateFormat) (bound, error)
 			return bound{text, moment}, nil
 		}
 	}
+	return boundAt(moment), nil
+}
+
+// boundAt returns the bound at a moment in UTC.
+func boundAt(moment time.Time) bound {
 	if moment.Equal(moment.Truncate(24 * time.Hour)) {
-		return bound{moment.Format(time.DateOnly), moment}, nil
+		return bound{moment.Format(time.DateOnly), moment}
 	}
-	return bound{moment.Format(time.RFC3339), moment}, nil
+	return bound{moment.Format(time.RFC3339), moment}
 }
 
 // readFixedPeriod reads the bounds that the mapping gives for all rows.
@@ -142,6 +147,9 @@ func (p *Plan) readPeriod(row *MappedRow) json.RawMessage {
 	if len(row.Refusals) > 0 || from.text+until.text == "" {
 		return nil
 	}
+	if written := p.boundText(row.Row, p.validUntil); written != "" {
+		until = p.afterLastDay(written, until)
+	}
 	if err := checkPeriod(from, until); err != nil {
 		row.refuseRow(cmp.Or(p.validUntil.name, p.validFrom.name), err.Error())
 		return nil
@@ -162,7 +170,11 @@ func (p *Plan) reportPeriod() (lines []string) {
 		}
 	}
 	say(assertion.MetaValidFrom, p.validFrom, p.mapper.from, "")
-	say(assertion.MetaValidUntil, p.validUntil, p.mapper.until, "; the end is excluded")
+	end := "; the end is excluded"
+	if p.lastDays {
+		end = "; " + lastDaysCount
+	}
+	say(assertion.MetaValidUntil, p.validUntil, p.mapper.until, end)
 	if p.validFrom.name+p.validUntil.name != "" && p.timestamp.name == "" && p.dateFormat != "" {
 		lines = append(lines, "date format "+string(p.dateFormat))
 	}

@@ -72,6 +72,8 @@ type Plan struct {
 	// dateOrders are by source. dateSurveys counts towards maxDateSurveys.
 	dateOrders  map[string]DateOrders
 	dateSurveys int
+	// lastDays says that the periods include the days in the column of their ends.
+	lastDays bool
 	// predicates are those of the claims. It stops growing beyond maxValueColumns.
 	predicates       map[string]bool
 	earliest, latest uint64
@@ -167,6 +169,9 @@ func (p *Plan) Read(ctx context.Context) error {
 	if err := p.infer(ctx); err != nil || basisErr != nil {
 		return cmp.Or(basisErr, err)
 	}
+	if err := p.findLastDays(ctx); err != nil {
+		return err
+	}
 	p.columns.complete = nil // a column that turns up only now is in a row that gives no claims
 	if err := p.countClaims(ctx); err != nil {
 		return err
@@ -212,6 +217,9 @@ func (p *Plan) infer(ctx context.Context) error {
 		}
 	})
 	err = cmp.Or(lookupErr, err)
+	if mark := p.table.OutdatedMark(); mark != "" { // so that the source's next file is read like this one
+		p.mapper.mapping.replaceMark(mark)
+	}
 	if err == nil {
 		err = p.chooseDateOrders(ctx, &times)
 	}
@@ -252,7 +260,7 @@ func (p *Plan) countClaims(ctx context.Context) error {
 		p.FirstClaims = appendUpTo(previewClaims, p.FirstClaims, row.Claims)
 		strays.add(&row)
 		if doubt == nil {
-			doubt = cmp.Or(p.checkLists(&row), p.checkYears(&row))
+			doubt = cmp.Or(p.checkLists(ctx, &row), p.checkYears(&row), p.checkVersions(ctx, &row))
 		}
 		for i := range row.Claims {
 			u := &row.Claims[i]
@@ -280,8 +288,10 @@ func (p *Plan) countClaims(ctx context.Context) error {
 	if m := p.Mapping(); !m.RowsAsList && !m.KeepLast && m.SubjectColumn != "" { // records without ids share a name only to be left out
 		doubt = cmp.Or(doubt, p.shared.doubt())
 	}
-	if doubt := cmp.Or(strays.doubt(), doubt); doubt != nil && !p.Mapping().AllRows {
-		return doubt
+	if !p.Mapping().AllRows {
+		if err := cmp.Or(strays.doubt(ctx), doubt); err != nil {
+			return err
+		}
 	}
 
 	mark := p.shared.marker()

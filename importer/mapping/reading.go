@@ -24,6 +24,7 @@ type Reading struct {
 	// DateOrders are those of Plan.DateOrders, by source.
 	DateOrders   map[string]DateOrders
 	MarkWarnings []string
+	LastDays     bool
 }
 
 // Secret is a digest of the file's content and of everything else that decides how it is read, apart
@@ -56,7 +57,7 @@ func (p *Plan) Reading() *Reading {
 	if p.unread || !p.repeatable() || mayBeAcceptedLater {
 		return nil
 	}
-	return &Reading{p.Understood[:p.reported], p.Rows, p.Claims, p.Nulls, p.Refused, p.FirstRefusals, p.ClaimsDigest, p.Basis.Described(), p.dateOrders, p.MarkWarnings}
+	return &Reading{p.Understood[:p.reported], p.Rows, p.Claims, p.Nulls, p.Refused, p.FirstRefusals, p.ClaimsDigest, p.Basis.Described(), p.dateOrders, p.MarkWarnings, p.lastDays}
 }
 
 // Assume gives an unread plan the Reading of an earlier plan with the same Secret. It reports false, and
@@ -71,6 +72,6 @@ func (p *Plan) Assume(ctx context.Context, r *Reading) (bool, error) {
 	p.Understood, p.reported = slices.Concat(r.Understood, p.Understood[p.reported:]), len(r.Understood)
 	p.Rows, p.Claims, p.Nulls, p.Refused = r.Rows, r.Claims, r.Nulls, r.Refused
 	p.FirstRefusals, p.ClaimsDigest, p.dateOrders = r.FirstRefusals, r.ClaimsDigest, r.DateOrders
-	p.MarkWarnings = r.MarkWarnings
+	p.MarkWarnings, p.lastDays = r.MarkWarnings, r.LastDays
 	return true, nil
 }

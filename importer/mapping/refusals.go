@@ -80,6 +80,7 @@ func (p *Plan) RefusalFormat() table.Format { return p.table.RejectFormat() }
 // inferred, because a few rows may suggest other types than the whole table did.
 func (p *Plan) RefusalMapping() Mapping {
 	m := p.mapper.mapping
+	m.Guessed = false
 	m.File, m.DateFormat = table.Options{Separator: m.File.Separator}, p.dateFormat
 	if p.table.IsFolder() { // its refusals have a separator of their own
 		m.File.Separator = ""

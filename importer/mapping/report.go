@@ -113,6 +113,9 @@ func (p *Plan) guesses() (lines []string) {
 			lines = append(lines, table.Name(c.Name)+": "+strings.Join(guesses, "; "))
 		}
 	}
+	if p.lastDays {
+		lines = append(lines, table.Name(p.validUntil.name)+": "+lastDaysCount)
+	}
 	for _, note := range p.table.Notes() {
 		if !slices.Contains(p.table.Warnings(), note) {
 			lines = append(lines, note)

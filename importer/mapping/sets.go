@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -10,7 +11,8 @@ import (
 
 // checkLists fails if a row has a list of numbers that may be no set, as the sides of a box or a position are not.
 // A repeated number always raises that doubt. Any other list of numbers does so only if nobody has chosen its column.
-func (p *Plan) checkLists(row *MappedRow) error {
+// A predicate that takes many values has sets.
+func (p *Plan) checkLists(ctx context.Context, row *MappedRow) error {
 	for claims := row.Claims; len(claims) > 0; {
 		first, n := &claims[0], 1
 		for n < len(claims) && claims[n].field == first.field {
@@ -27,11 +29,23 @@ func (p *Plan) checkLists(row *MappedRow) error {
 		for _, u := range numbers {
 			different[u.Claim.Object] = true
 		}
+
+		var finding string
 		switch {
 		case len(different) < len(numbers):
-			return doubtList(row, column.Name, "repeats a number")
+			finding = "repeats a number"
 		case len(numbers) == n && p.Mapping().Guessed && column.split == "":
-			return doubtList(row, column.Name, "has numbers, whose order may matter")
+			finding = "has numbers, whose order may matter"
+		default:
+			continue
+		}
+
+		many, err := p.takesMany(ctx, first.Claim.Predicate)
+		if err != nil {
+			return err
+		}
+		if !many {
+			return doubtList(row, column.Name, finding)
 		}
 	}
 	return nil

@@ -2,8 +2,8 @@ package mapping
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -18,15 +18,19 @@ import (
 //   - it begins with the mark of a comment, and most rows do not,
 //   - it has a word such as "total" or "all", and one of its numbers is the sum of those above it,
 //   - it is called a total, and follows an empty line or has a number above that sum,
-//   - it is the first or among the last, and is called a total or has the sums of the other rows, or
+//   - it is the first or among the last, and is called a total or has the sums of the other rows,
+//   - it is the last, and is close to those sums in two columns,
+//   - it is one of several that are the sums of their blocks (subtotals.go), or
 //   - it is among the last, and shows two of three signs of a note: an empty line before it, a name with far more words
-//     than any other, and cells that do not fit their columns.
+//     than any other, and cells that do not fit their columns. An empty cell counts only after an empty line.
+//
+// It is no longer suspect once its source has claims on its subject.
 
 const (
 	// maxClosingRows is the most rows that are taken for notes below a table.
 	maxClosingRows = 10
-	// maxSuspects bounds the rows that an error names.
-	maxSuspects = 10
+	// maxSuspects bounds the rows that are asked about at once, and namedSuspects those whose lines an error names.
+	maxSuspects, namedSuspects = 200, 10
 	// Without a name to go by, a sum needs this many parts and this size. Smaller ones come about by chance.
 	leastAddends, leastSum = 3, 20
 	// roundingOfSums is how far a row that is called a total may be off, as a share of it.
@@ -40,10 +44,12 @@ var (
 
 // suspect is a row that may be stray.
 type suspect struct {
-	at rowPosition
+	row table.Row
 	// label is its text in a column, and pattern matches that and the like in later files.
 	column, label, pattern string
 	looksLike              string
+	// namesSubject says that the label is a part of the row's subject.
+	namesSubject bool
 }
 
 // columnSums are the numbers of a column so far.
@@ -53,6 +59,7 @@ type columnSums struct {
 	all, block, first float64
 	// addends counts the numbers other than zero.
 	addends int
+	blocks  blockSums
 }
 
 // strayRows looks for stray rows in one pass.
@@ -60,6 +67,8 @@ type strayRows struct {
 	plan *Plan
 	// labels are the columns that name a row: those of the subject, and the first.
 	labels []field
+	// ofSubject are the columns that the subject is made of.
+	ofSubject []int
 	// hasLines says that the format lets people write between the rows.
 	hasLines bool
 
@@ -82,13 +91,16 @@ type tablePart struct {
 	// ordinary counts the other rows, of which mostWords and fewestClaims are the extremes.
 	ordinary, mostWords, fewestClaims int
 	lastLabel                         string
+	// lastLine is that of the last row with claims.
+	lastLine int
 }
 
 func newStrayRows(p *Plan) *strayRows {
 	s := &strayRows{plan: p, part: tablePart{sums: map[*valueColumn]*columnSums{}}}
 	s.hasLines = slices.Contains([]table.Format{table.CSV, table.TSV, table.XLSX}, p.table.Format)
 
-	columns := p.fields.fileColumns(p.subject.index)
+	s.ofSubject = p.fields.fileColumns(p.subject.index)
+	columns := slices.Clone(s.ofSubject)
 	if s.hasLines && p.table.IsFolder() {
 		columns = append(columns, 1) // after the file's name
 	} else if s.hasLines || len(columns) == 0 {
@@ -123,8 +135,9 @@ func (s *strayRows) add(row *MappedRow) {
 	}
 	s.rows++
 
-	named := s.suspectIn(row, s.labels[0])
+	named := s.suspectIn(row.Row, s.labels[0])
 	numbers := figuresOf(row)
+	s.addToBlocks(row, numbers)
 	if s.plan.fields.keeps(row.Row) {
 		part.addOrdinary(named.label, len(row.Claims))
 		part.addUp(row, numbers)
@@ -135,7 +148,7 @@ func (s *strayRows) add(row *MappedRow) {
 	}
 
 	total, isCalledTotal := s.findLabel(row, table.IsTotalsLabel)
-	closely, exactly := part.countSums(row, numbers)
+	closely, nearly, exactly := part.countSums(row, numbers)
 	addsUp := false
 	if closely > 0 {
 		total, addsUp = s.findTotalsWord(row, total, isCalledTotal)
@@ -147,7 +160,7 @@ func (s *strayRows) add(row *MappedRow) {
 		s.found = s.part.addSuspect(s.found, total)
 		part.endBlock(row)
 		return
-	case isCalledTotal, 2*exactly > countNumbers(numbers):
+	case isCalledTotal, nearly >= 2, 2*exactly > countNumbers(numbers):
 		part.addClosing(total)
 	case s.hasLines && part.signsOfNote(row, named.label, numbers) >= 2:
 		named.looksLike = "a note"
@@ -187,18 +200,21 @@ func countNumbers(numbers []float64) (count int) {
 	return count
 }
 
-func (s *strayRows) suspectIn(row *MappedRow, label field) suspect {
-	return suspect{at: positionOf(row), column: label.name, label: row.Cell(label.index).Trimmed()}
+func (s *strayRows) suspectIn(row table.Row, label field) suspect {
+	return suspect{
+		row: row, column: label.name, label: row.Cell(label.index).Trimmed(),
+		namesSubject: slices.Contains(s.ofSubject, label.index) || label.index == s.plan.subject.index,
+	}
 }
 
 // findLabel returns the row under the first of its labels that passes a test, or else under its first.
 func (s *strayRows) findLabel(row *MappedRow, test func(string) bool) (_ suspect, found bool) {
 	for _, label := range s.labels {
 		if test(row.Cell(label.index).Trimmed()) {
-			return s.suspectIn(row, label), true
+			return s.suspectIn(row.Row, label), true
 		}
 	}
-	return s.suspectIn(row, s.labels[0]), false
+	return s.suspectIn(row.Row, s.labels[0]), false
 }
 
 // findTotalsWord returns the row under a label with a word such as "total", or under another cell that says just that.
@@ -213,7 +229,7 @@ func (s *strayRows) findTotalsWord(row *MappedRow, given suspect, isCalledTotal 
 
 	for i, name := range s.plan.table.Columns {
 		if table.IsTotalsLabel(row.Cell(i).Trimmed()) {
-			return s.suspectIn(row, field{table.CleanName(name), i}), true
+			return s.suspectIn(row.Row, field{table.CleanName(name), i}), true
 		}
 	}
 	return given, false
@@ -238,12 +254,13 @@ func (s *strayRows) addRemark(row *MappedRow) bool {
 	return true
 }
 
-// addSuspect adds a row to a short list, unless the same pattern would match one of those.
+// addSuspect adds a row to a short list, unless that has one of the same name.
 func (t *tablePart) addSuspect(list []suspect, row suspect) []suspect {
 	if row.pattern == "" {
 		row.pattern = patternFor(row.label, t.lastLabel)
 	}
-	if len(list) == maxSuspects || slices.ContainsFunc(list, func(s suspect) bool { return s.column == row.column && s.pattern == row.pattern }) {
+	isSame := func(s suspect) bool { return s.column == row.column && s.label == row.label }
+	if len(list) == maxSuspects || slices.ContainsFunc(list, isSame) {
 		return list
 	}
 	return append(list, row)
@@ -286,13 +303,16 @@ func (t *tablePart) addOrdinary(label string, claims int) {
 
 func countWords(label string) int { return strings.Count(label, " ") + 1 }
 
+func (t *tablePart) sumsOf(c *valueColumn) *columnSums {
+	if t.sums[c] == nil {
+		t.sums[c] = new(columnSums)
+	}
+	return t.sums[c]
+}
+
 func (t *tablePart) addUp(row *MappedRow, numbers []float64) {
 	for i, n := range numbers {
-		sums := t.sums[row.Claims[i].typedBy]
-		if sums == nil {
-			sums = new(columnSums)
-			t.sums[row.Claims[i].typedBy] = sums
-		}
+		sums := t.sumsOf(row.Claims[i].typedBy)
 		if math.IsNaN(n) {
 			sums.texts++
 			continue
@@ -310,22 +330,27 @@ func (t *tablePart) addUp(row *MappedRow, numbers []float64) {
 	}
 }
 
-// countSums counts the numbers of a row that are close to the sum of the rows above or of their last block, and
-// those that are the whole sum beyond chance.
-func (t *tablePart) countSums(row *MappedRow, numbers []float64) (closely, exactly int) {
+// countSums counts the numbers of a row that are close to the sum of the rows above or of their last block, those that
+// are close to the whole sum beyond chance, and those that are that very sum.
+func (t *tablePart) countSums(row *MappedRow, numbers []float64) (closely, nearly, exactly int) {
 	for i, n := range numbers {
 		sums := t.sums[row.Claims[i].typedBy]
 		if sums == nil || n == 0 || sums.addends < 2 {
 			continue
 		}
-		if min(math.Abs(n-sums.all), math.Abs(n-sums.block)) <= roundingOfSums*math.Abs(n) {
+		if isNear(n, sums.all) || isNear(n, sums.block) {
 			closely++
+		}
+		// Two rows add up to the next in any table that goes 10, 20, 30 or 10, 10, 20.
+		isRegular := sums.addends < leastAddends && (n == 2*sums.first || n == 3*sums.first)
+		if isNear(n, sums.all) && math.Abs(n) >= leastSum && !isRegular {
+			nearly++
 		}
 		if isSumBeyondChance(n, sums.all, sums.addends) {
 			exactly++
 		}
 	}
-	return closely, exactly
+	return closely, nearly, exactly
 }
 
 // exceedsSum reports whether a number of a row is more than those above it together, as a total with hidden rows is.
@@ -339,15 +364,21 @@ func (t *tablePart) exceedsSum(row *MappedRow, numbers []float64) bool {
 }
 
 func isSumBeyondChance(n, sum float64, addends int) bool {
-	const errorOfFloats = 1e-9
-	return addends >= leastAddends && math.Abs(n) >= leastSum && math.Abs(n-sum) <= errorOfFloats*math.Abs(n)
+	return addends >= leastAddends && math.Abs(n) >= leastSum && isEqual(n, sum)
 }
+
+func isEqual(n, sum float64) bool {
+	const errorOfFloats = 1e-9
+	return math.Abs(n-sum) <= errorOfFloats*math.Abs(n)
+}
+
+func isNear(n, sum float64) bool { return math.Abs(n-sum) <= roundingOfSums*math.Abs(n) }
 
 func (t *tablePart) signsOfNote(row *MappedRow, label string, numbers []float64) (signs int) {
 	if t.ordinary == 0 {
 		return 0
 	}
-	misfits := len(row.Claims) < t.fewestClaims
+	misfits := t.nearGap > 0 && len(row.Claims) < t.fewestClaims
 	for i, n := range numbers {
 		sums := t.sums[row.Claims[i].typedBy]
 		misfits = misfits || math.IsNaN(n) && sums != nil && sums.numbers > 10*sums.texts
@@ -379,40 +410,51 @@ func (s *strayRows) endPart() {
 	for _, row := range s.part.closing {
 		s.found = s.part.addSuspect(s.found, row)
 	}
+	s.takeSubtotals()
 }
 
 // doubt returns the error for the suspect rows, or nil if there are none. It is called after the last row.
-func (s *strayRows) doubt() error {
+func (s *strayRows) doubt(ctx context.Context) error {
 	s.endPart()
 	suspects := s.found
 	if 4*s.marked <= 3*s.rows { // otherwise the mark belongs to the names, as in a table of hashtags
 		suspects = append(suspects, s.remarks...)
 	}
-	if len(suspects) == 0 {
-		return nil
-	}
-	slices.SortFunc(suspects, func(a, b suspect) int { return cmp.Or(cmp.Compare(a.at.file, b.at.file), a.at.line-b.at.line) })
+	slices.SortStableFunc(suspects, func(a, b suspect) int { return cmp.Or(cmp.Compare(a.row.File, b.row.File), a.row.Line-b.row.Line) })
 
 	var findings []string
 	patterns := map[string][]string{}
-	for _, row := range suspects {
-		findings = append(findings, fmt.Sprintf("%s: %s looks like %s", row.at, table.Quote(row.label), row.looksLike))
-		patterns[row.column] = append(patterns[row.column], row.pattern)
+	for _, found := range suspects {
+		if slices.Contains(patterns[found.column], found.pattern) {
+			continue
+		}
+		isData, err := s.isStored(ctx, found)
+		if err != nil {
+			return err
+		}
+		if !isData {
+			at := rowPosition{line: found.row.Line, file: found.row.File}
+			findings = append(findings, fmt.Sprintf("%s: %s looks like %s", at, table.Quote(found.label), found.looksLike))
+			patterns[found.column] = append(patterns[found.column], found.pattern)
+		}
+	}
+	if len(findings) == 0 {
+		return nil
+	}
+
+	if more := len(findings) - namedSuspects; more > 0 {
+		findings = append(findings[:namedSuspects], "and "+table.Count(more, "more row"))
 	}
 	return &table.Ambiguity{
 		Problem: strings.Join(findings, "; "),
-		Ways:    []table.Way{conditionsWay("leave such rows out", "skip", patterns), conditionsWay("store them as data", "keep", patterns)},
+		Ways:    []table.Way{table.ConditionsWay("leave such rows out", "skip", patterns), table.ConditionsWay("store them as data", "keep", patterns)},
 	}
 }
 
-// conditionsWay is the way that puts some patterns, by column, under a key of the mapping.
-func conditionsWay(effect, key string, patterns map[string][]string) table.Way {
-	var flags, conditions []string
-	for _, column := range slices.Sorted(maps.Keys(patterns)) {
-		for _, pattern := range patterns[column] {
-			flags = append(flags, fmt.Sprintf("--%s %s", key, table.ShellWord(column+"="+pattern)))
-			conditions = append(conditions, fmt.Sprintf("{column: %s, if: %s}", table.YAMLWord(column), table.YAMLWord(pattern)))
-		}
+// isStored reports whether a row's source has it as data already.
+func (s *strayRows) isStored(ctx context.Context, found suspect) (bool, error) {
+	if !found.namesSubject || s.plan.lookup == nil {
+		return false, nil
 	}
-	return table.Way{Effect: effect, Flag: strings.Join(flags, " "), Key: fmt.Sprintf("%s: [%s]", key, strings.Join(conditions, ", "))}
+	return s.plan.lookup.HasSubject(ctx, s.plan.Source(found.row), s.plan.Subject(found.row))
 }

@@ -8,6 +8,7 @@
 //   - What was true of one file only, such as its date or its last row, is never applied to the next.
 //   - A source that has an edition is read as its latest edition was. A plain import since may be a mere correction.
 //   - Fit never adds a column, and names those that are new or missing.
+//   - A remembered encoding, sheet or decimal mark yields to what the next file proves. The rest of the mapping stays.
 //   - A mapping that is not stored whole is not proposed at all.
 //
 // It never writes to a cluster.

@@ -82,16 +82,25 @@ func (r Reason) Explain() string {
 // Of returns the settings of a plan that has been read, without a class, a confidence and a job.
 func Of(plan *mapping.Plan) Settings {
 	m := plan.GivenMapping()
-	switch {
-	case m.Rename != nil:
-		return Settings{Withheld: Matched}
-	case len(m.LookupPaths) > 0:
-		return Settings{Withheld: NeedsFile}
-	}
 	s := Settings{Mapping: &m, PerFile: perFileFlags(&m)}
 	for _, name := range plan.Table().Headings() {
 		s.Columns = append(s.Columns, table.CleanName(name))
 	}
+
+	var withheld Settings
+	if plan.Table().HasRecords() { // whose fields may all be empty next time, which takes no mapping to tell
+		withheld.Columns = s.Columns
+	}
+	switch {
+	case m.Rename != nil:
+		withheld.Withheld = Matched
+		return withheld
+	case len(m.LookupPaths) > 0:
+		withheld.Withheld = NeedsFile
+		return withheld
+	}
+
+	m.Guessed = false
 	m.Source, m.SourceClass, m.Confidence = "", "", 1
 	m.Timestamp, m.ValidFrom, m.ValidUntil, m.File.LastRow, m.File.Member = "", "", "", 0, ""
 	m.File.AllowPartial = false // if the next input is partial too, the user has to accept that again

@@ -2,7 +2,9 @@ package table
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -23,6 +25,10 @@ type Way struct {
 }
 
 func (a *Ambiguity) Error() string {
+	if len(a.Ways) == 0 {
+		return a.Problem
+	}
+
 	text := a.Problem + ". Choose with a flag, or with a key in the mapping:"
 	for _, way := range a.Ways {
 		text += fmt.Sprintf("\n  to %s\n    %s\n    %s", way.Effect, way.Flag, way.Key)
@@ -38,6 +44,21 @@ func ColumnWay(effect, column, key, value string) Way {
 		Key:    fmt.Sprintf("columns: {%s: {%s: %s}}", YAMLWord(column), key, value),
 	}
 }
+
+// ConditionsWay is the way that puts some patterns, by column, under a key of the mapping.
+func ConditionsWay(effect, key string, patterns map[string][]string) Way {
+	var flags, conditions []string
+	for _, column := range slices.Sorted(maps.Keys(patterns)) {
+		for _, pattern := range patterns[column] {
+			flags = append(flags, fmt.Sprintf("--%s %s", key, ShellWord(column+"="+pattern)))
+			conditions = append(conditions, fmt.Sprintf("{column: %s, if: %s}", YAMLWord(column), YAMLWord(pattern)))
+		}
+	}
+	return Way{Effect: effect, Flag: strings.Join(flags, " "), Key: fmt.Sprintf("%s: [%s]", key, strings.Join(conditions, ", "))}
+}
+
+// Exactly is the pattern of a condition that matches only one text.
+func Exactly(text string) string { return "^" + regexp.QuoteMeta(CleanName(text)) + "$" }
 
 var (
 	plainInShell = regexp.MustCompile(`^\w[\w.=-]*$`)

@@ -53,3 +53,9 @@ func spansYears(text string) bool {
 	years := yearSpan.FindStringSubmatch(text)
 	return years != nil && (atoi(years[1])+1)%100 == atoi(years[2])
 }
+
+// IsPeriod reports whether a text is a year, a quarter or a month.
+func IsPeriod(text string, format DateFormat) bool {
+	_, ok := parsePeriod(text, format, time.UTC)
+	return ok
+}

@@ -130,7 +130,7 @@ func (c *Column) mayHaveComma(file fileMarks) bool {
 func (c *Column) chooseMark(file fileMarks, earlier *recall) (sure bool, _ error) {
 	c.markGiven = c.DecimalMark != ""
 	if c.markGiven {
-		return true, c.checkGivenMark()
+		return true, nil
 	}
 
 	own, all, mayHaveComma := c.suggestedMark(file), c.seen.inAll(), c.mayHaveComma(file)
@@ -153,23 +153,6 @@ func (c *Column) chooseMark(file fileMarks, earlier *recall) (sure bool, _ error
 		err = earlier.checkMark(c)
 	}
 	return recalled != "" || own != "", err
-}
-
-// checkGivenMark fails if the column shows only the other decimal mark, which its ambiguous numbers would
-// take for one of thousands. The mark may have been given for an earlier file. A few slips among many such numbers prove nothing.
-func (c *Column) checkGivenMark() error {
-	all := c.seen.inAll()
-	takenForThousands := strings.Contains(ambiguousFigure(all.ambiguous.text), otherMark(c.DecimalMark))
-	if !takenForThousands || all.shows(c.DecimalMark) || all.points+all.commas < all.ambiguous.count {
-		return nil
-	}
-
-	shown := map[string]string{".": "point", ",": "comma"}[otherMark(c.DecimalMark)]
-	return &Ambiguity{
-		Problem: fmt.Sprintf("column %s: %s would be read with the decimal mark %q, but the other numbers have a %s. Unless those are wrong, the mark has changed",
-			Name(c.Name), all.ambiguous.example(), c.DecimalMark, shown),
-		Ways: []Way{ColumnWay("read the column with a decimal "+shown, c.Name, "decimal_mark", shown)},
-	}
 }
 
 // suggestedMark returns the decimal mark that the file and the description suggest, or "" if they leave a doubt.

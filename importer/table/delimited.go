@@ -23,7 +23,12 @@ var (
 	// or an end-of-data mark.
 	decoration  = regexp.MustCompile("^(```\\w*|" + `[|+: ]*(---|:-|--?:)[-: ]*[|+][-|+: ]*|\|( *:?-+:? *\|)+|\x1a|\\\.)$`)
 	textFormula = regexp.MustCompile(`^="((?:[^"]|"")*)"$`)
-	unescaper   = strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\t`, "\t", `\r`, "\r")
+	// formulaError is what a spreadsheet saves for a formula that has failed, in the commonest languages.
+	// #N/A is not among them, since people write it for a missing value.
+	formulaError = regexp.MustCompile(`^(#[¡¿]?(\pL+/0|REF|VALUE|NAME|NUM|NULL|SPILL|CALC|FIELD|BLOCKED|CONNECT|BUSY|UNKNOWN|ERROR|` +
+		`BEZUG|WERT|ZAHL|ÜBERLAUF|VALEUR|NOM|NOMBRE|NUL|VALOR|NOME|NÚM|NULO|RIF|VALORE|VERW|WAARDE|NAAM|GETAL|` +
+		`ADR|ARG|NAZWA|LICZBA|ССЫЛКА|ЗНАЧ|ИМЯ|ЧИСЛО)[!?]|Err:5\d\d)$`)
+	unescaper = strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\t`, "\t", `\r`, "\r")
 )
 
 func (t *Table) openDelimited(ctx context.Context, head string, wanted []string) error {
@@ -253,6 +258,9 @@ func (r *delimitedReader) cell(text string) Cell {
 		if match := textFormula.FindStringSubmatch(text); match != nil {
 			return Cell{Text: strings.ReplaceAll(match[1], `""`, `"`), Kind: StringCell}
 		}
+	}
+	if trimmed := strings.TrimSpace(text); (strings.HasPrefix(trimmed, "#") || strings.HasPrefix(trimmed, "Err:")) && formulaError.MatchString(trimmed) {
+		return errorCell(trimmed)
 	}
 	if rest, ok := strings.CutPrefix(text, "'"); ok && strings.IndexAny(rest, "=+-@") == 0 {
 		r.notes.add(r.lines.number, "an apostrophe before = + - or @ is kept, though an export may have added it; see --normalize")

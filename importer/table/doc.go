@@ -14,6 +14,7 @@
 //   - Every guess is described in words and can be overridden. Where two readings
 //     are plausible, the result is an error that names the deciding option by its
 //     command-line flag. An Ambiguity also lists each way on, with its key in a mapping.
+//   - What a file proves comes before a choice that is remembered (Options.Remembered, given_mark.go).
 //   - A column without a heading is named by its position.
 //   - An input that is known not to be the whole table (Partial) is refused, unless the options allow it.
 //   - A bad cell or row is marked as such, and reading goes on. Damage that hides

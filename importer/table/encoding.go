@@ -65,6 +65,29 @@ func (c charset) decode(f *File) io.Reader {
 	return transform.NewReader(f.reader(), unicode.BOMOverride(unmarked))
 }
 
+// preferUTF8 reads a file that is valid UTF-8 as such, although another encoding is named. Any bytes are valid in a code
+// page, which would garble it. A few letters of Chinese can be valid UTF-8 by chance, so such an encoding yields only if
+// it is remembered, or cannot read the file.
+func (t *Table) preferUTF8(ctx context.Context) error {
+	hasControls := strings.ContainsAny(t.file.head(), "\x00\x1b") // with which UTF-16 and ISO 2022 pass for UTF-8
+	if t.charset.encoding == nil || hasControls {
+		return nil
+	}
+
+	unnamed := charset{name: "UTF-8"}
+	size, isUTF8, err := unnamed.soundLength(contextReader{ctx, t.file.reader()})
+	if !isUTF8 {
+		return err
+	}
+
+	length, whole, err := t.charset.soundLength(t.text(ctx))
+	_, isCodePage := t.charset.encoding.(*charmap.Charmap)
+	if !whole || length != size && (isCodePage || t.options.Remembered.Encoding) {
+		t.charset = unnamed
+	}
+	return err
+}
+
 // checkEncoding fails at the first line with bytes that the encoding does not have.
 func (t *Table) checkEncoding(ctx context.Context, head string) error {
 	firstLine := head[:strings.IndexAny(head+"\n", "\r\n")]
@@ -73,22 +96,10 @@ func (t *Table) checkEncoding(ctx context.Context, head string) error {
 	}
 
 	length, whole, err := t.charset.soundLength(t.text(ctx))
-	if err != nil {
+	if err != nil || whole {
 		return err
 	}
-	if !whole {
-		return t.errBadBytes(ctx, length)
-	}
-
-	// Any bytes are valid in a code page, so one that a job or an earlier import has named would garble a file in UTF-8.
-	if _, isCodePage := t.charset.encoding.(*charmap.Charmap); !isCodePage || length == t.file.content.Size() {
-		return nil
-	}
-	_, isUTF8, err := charset{}.soundLength(contextReader{ctx, t.file.reader()})
-	if isUTF8 {
-		return fmt.Errorf("the file is UTF-8, which %s would garble: give --encoding utf-8", t.charset.name)
-	}
-	return err
+	return t.errBadBytes(ctx, length)
 }
 
 // soundLength reads a decoded text up to its first bad character. whole says that it has none.

@@ -70,7 +70,6 @@ func TestBadBytesAnywhereNameTheirLine(t *testing.T) {
 		{"a\nx\xff\n", Options{Encoding: "cp932"}, "line 2 has bytes that are not cp932" + advice},
 		{long + "2,\xe6\x9d", Options{}, "line 20002 has bytes that are not UTF-8" + advice},
 		{"a\x00,\x00b\x00\n\x00", Options{}, "line 1 has zero bytes, so the file is not UTF-8: if it is UTF-16, add --encoding utf-16le, or else save it as UTF-8"},
-		{"a\nTromsø\n", Options{Encoding: "latin1"}, "the file is UTF-8, which latin1 would garble: give --encoding utf-8"},
 		{"a\nOslo\n", Options{Encoding: "latin1"}, ""},
 		{long, Options{}, ""},
 		{"a\n\ufffd\n", Options{}, ""},
@@ -78,5 +77,24 @@ func TestBadBytesAnywhereNameTheirLine(t *testing.T) {
 		{"a,H\xf6he\n1,2\n", Options{Encoding: "latin-1"}, ""},
 	} {
 		same(t, c.content, failure(t, c.content, c.options, "a"), c.want)
+	}
+}
+
+func TestANamedEncodingYieldsToUTF8(t *testing.T) {
+	remembered := Remembered{Encoding: true}
+	for _, c := range []struct {
+		content string
+		options Options
+		want    string
+	}{
+		{"a\nTromsø\n", Options{Encoding: "latin1"}, "Tromsø"},
+		{"a\nTroms\xf8\n", Options{Encoding: "latin1", Remembered: remembered}, "Tromsø"},
+		{"a\n\xc2\xa5\n", Options{Encoding: "gbk"}, "楼"},
+		{"a\n\xc2\xa5\n", Options{Encoding: "gbk", Remembered: remembered}, "¥"},
+		{"a\n€\n", Options{Encoding: "euc-kr"}, "€"},
+		{"a\nx\n", Options{Encoding: "utf-16le", Remembered: remembered}, "x"},
+		{"a\x00\n\x00x\x00", Options{Encoding: "utf-16le", Remembered: remembered}, "x"},
+	} {
+		same(t, c.content, cellsOf(t, c.content, c.options, "a"), []Cell{untyped(c.want)})
 	}
 }

@@ -126,7 +126,7 @@ func (t *Table) openFolder(ctx context.Context, wanted []string) error {
 			t.sheets = part.sheets
 		}
 		t.semicolons = t.semicolons || part.separator == ";"
-		if t.hasRecords() != part.hasRecords() {
+		if t.HasRecords() != part.HasRecords() {
 			return fmt.Errorf("it is %s, but the first file is %s: choose one kind with --member", part.Format, t.Format)
 		}
 		t.unlistedKey = cmp.Or(t.unlistedKey, part.unlistedKey)
@@ -144,6 +144,9 @@ func (t *Table) openFolder(ctx context.Context, wanted []string) error {
 	t.source = func(ctx context.Context, visit func(Row) error) error {
 		return eachPart(ctx, func(name string, part *Table) error {
 			columns := part.namesInFolder(wanted)
+			if t.IsData != nil { // the rows of the part are checked once they are rows of the folder
+				part.IsData = func(Row) bool { return true }
+			}
 			err := part.Each(ctx, func(row Row) error { return visit(t.folderRow(name, row, columns, index)) })
 			if part.cutOff != "" {
 				t.cutOff = part.cutOff + " of " + Name(name)
@@ -185,7 +188,7 @@ func (t *Table) folderRow(file string, row Row, columns []string, index map[stri
 	}
 	cells[0] = Cell{Text: file, Kind: StringCell}
 	row.Cells, row.File = cells, file
-	if t.hasRecords() {
+	if t.HasRecords() {
 		row.Raw = withMembers(row.Raw, []member{{fileColumn, json.RawMessage(jsonString(file))}})
 	} else if row.Raw != "" { // a file of rejects has other columns, so it gets the line as one cell
 		row.Cells, row.Raw = []Cell{cells[0], {Text: row.Raw, Kind: Untyped}}, ""

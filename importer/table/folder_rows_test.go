@@ -91,7 +91,7 @@ func TestTheRecordsOfAFolderMayLackKeys(t *testing.T) {
 	same(t, "the columns", table.Columns, []string{"$file", "$key", "a", "b"})
 	same(t, "the records", records, []string{`{"$file":"1.json","$key":0,"a":1}`, `{"$file":"3.yaml","$key":0,"b":2}`})
 	same(t, "the notes", table.Notes(), []string{`line 1: in 2.json: has no rows at "d"`})
-	if _, err := Open(t.Context(), folder, Options{Rows: "d"}, []string{"c"}); !errors.Is(err, errNoColumn) {
+	if _, err := Open(t.Context(), folder, Options{Rows: "d"}, []string{"c"}); !errors.Is(err, ErrNoColumn) {
 		t.Errorf("a key that no file has gives %v", err)
 	}
 }

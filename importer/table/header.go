@@ -67,7 +67,11 @@ func (l letterLimit) exceededBy(text string) bool {
 	return false
 }
 
-var errNoColumn = errors.New("there is no column")
+// SameName reports whether Table.Index would find a column of one name under the other.
+func SameName(a, b string) bool { return foldName(a) == foldName(b) }
+
+// ErrNoColumn is wrapped by the error for a column that a table lacks.
+var ErrNoColumn = errors.New("there is no column")
 
 // Index finds a column by its exact name or, failing that, regardless of spaces
 // and letter case.
@@ -98,7 +102,7 @@ func (t *Table) Index(name string) (int, error) {
 		hint = "; if the rows are nested or keyed by name, see --rows"
 	}
 	return 0, fmt.Errorf("%w %s: the columns are %s (read as %s%s)",
-		errNoColumn, Quote(name), List(t.Columns), t.Layout(), hint)
+		ErrNoColumn, Quote(name), List(t.Columns), t.Layout(), hint)
 }
 
 // headerGuess is the likeliest header under one separator, or in one sheet.
@@ -255,39 +259,4 @@ func (t *Table) heading(column int) string {
 // Unnamed reports whether a column has no heading, and is therefore named by its position.
 func (t *Table) Unnamed(column int) bool {
 	return column < len(t.Columns) && t.heading(column) != t.Columns[column]
-}
-
-// headerSet recognises the header when it comes again, as in concatenated files.
-type headerSet struct {
-	names   map[string]bool
-	letters letterLimit
-}
-
-func newHeaderSet(columns []string) headerSet {
-	set := foldedSet(columns)
-	delete(set, "")
-	return headerSet{set, mostLetters(columns)}
-}
-
-func (h headerSet) matches(row Row) bool {
-	for _, cell := range row.Cells {
-		if cell.filled() && (h.letters.exceededBy(cell.Text) || !h.names[foldName(cell.Text)]) {
-			return false
-		}
-	}
-	return len(h.names) > 1 && len(newHeaderSet(row.texts()).names) == len(h.names)
-}
-
-func (t *Table) skipRepeatedHeader(row Row) error {
-	for _, column := range t.wanted {
-		if foldName(row.Cell(column).Text) != foldName(t.heading(column)) {
-			if t.options.inFolder {
-				return fmt.Errorf("line %d repeats the header in another order: split the file there", row.Line)
-			}
-			return fmt.Errorf("line %d repeats the header in another order: read one part with --last-row %d "+
-				"and the other with --header-row %[1]d", row.Line, row.Line-1)
-		}
-	}
-	t.notes.add(row.Line, "repeats the header and is skipped")
-	return nil
 }

@@ -67,8 +67,14 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 		return err
 	}
 
-	var unsure []*Column
 	earlier := &recall{ctx: ctx}
+	for _, mark := range []string{".", ","} {
+		if err := t.checkGivenMark(mark, columns, earlier); err != nil {
+			return err
+		}
+	}
+
+	var unsure []*Column
 	for _, c := range columns {
 		sure, err := c.chooseMark(file, earlier)
 		err = cmp.Or(earlier.err, err)

@@ -36,8 +36,8 @@ func (t *Table) openJSON(ctx context.Context, head string, wanted []string) erro
 	return t.openRecords(ctx, t.text, wanted)
 }
 
-// hasRecords reports whether the rows are objects, whose keys may differ.
-func (t *Table) hasRecords() bool { return t.Format == JSON || t.Format == NDJSON || t.Format == YAML }
+// HasRecords reports whether the rows are objects, whose keys may differ.
+func (t *Table) HasRecords() bool { return t.Format == JSON || t.Format == NDJSON || t.Format == YAML }
 
 // openRecords reads the whole text once, since any object may bring a new column.
 func (t *Table) openRecords(ctx context.Context, text func(context.Context) io.Reader, wanted []string) error {

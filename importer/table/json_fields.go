@@ -93,7 +93,7 @@ func (f *field) columns() (paths []string) {
 // WithInnerFields returns a table of JSON or YAML that also has a column outer.inner for each field of its inner
 // objects, as a table of Parquet has by itself. Any other table is returned as it is.
 func (t *Table) WithInnerFields(ctx context.Context) (*Table, error) {
-	if !t.hasRecords() {
+	if !t.HasRecords() {
 		return t, nil
 	}
 

@@ -90,7 +90,7 @@ func TestAMissingColumnOrHeaderIsExplained(t *testing.T) {
 		{"\n \n", Options{}, "the input is empty: it needs a row that names the columns"},
 		{`a,b,"c`, Options{}, "the header in line 1: the quote mark that opens cell 3 is not closed: close it, or read it as text with --quotes none"},
 		{"a,b", Options{Rows: "data"}, "--rows is for JSON and YAML, but the file is read as CSV, UTF-8, separator comma, header in line 1: see --format"},
-		{"a,b\n1,2\n\nb,a", Options{}, "line 4 repeats the header in another order: read one part with --last-row 3 and the other with --header-row 4"},
+		{"a,b\n1,2\n\nb,a", Options{}, "line 4 repeats the header in another order, so each part needs an import of its own. Choose with a flag, or with a key in the mapping:\n  to read the part above it\n    --last-row 3\n    last_row: 3\n  to read the part below it\n    --header-row 4\n    header_row: 4"},
 	} {
 		same(t, c.content, failure(t, c.content, c.options, "a", "b"), c.want)
 	}
@@ -121,7 +121,7 @@ func TestTheHeaderIsSoughtInTheFirstRows(t *testing.T) {
 }
 
 func TestOnlyTheWholeHeaderCountsAsRepeated(t *testing.T) {
-	expect(t, "a,b,\na,a\nb\nA, b\na,b,c\n", Options{}, "2:a|a 3:b| 5:a|b")
+	expect(t, "a,b,\na,a\nb\nA, b\na,b,7\n", Options{}, "2:a|a 3:b| 5:a|b")
 	same(t, "one column", cellsOf(t, "a\na\n", Options{}, "a"), []Cell{untyped("a")})
 	expect(t, "a,b\n1,2\n", Options{ColumnNames: []string{"a", "b"}}, "1:a|b 2:1|2")
 	expect(t, "x,y\n1,2\n", Options{ColumnNames: []string{"a", "b"}, HeaderRow: 1}, "2:1|2")

@@ -36,7 +36,7 @@ type Options struct {
 	// Sheet is the sheet in a workbook.
 	Member string `yaml:"member,omitempty"`
 	Sheet  string `yaml:"sheet,omitempty"`
-	// Encoding is a WHATWG or IANA name. A byte-order mark takes precedence.
+	// Encoding is a WHATWG or IANA name. A byte-order mark takes precedence, and so can a file that is UTF-8.
 	Encoding string `yaml:"encoding,omitempty"`
 	// Separator is one character, or comma, semicolon, tab, pipe or space.
 	Separator string `yaml:"separator,omitempty"`
@@ -55,9 +55,16 @@ type Options struct {
 	AllowPartial bool `yaml:"allow_partial,omitempty" json:",omitzero"`
 	// Optional are those of the wanted columns that need not exist.
 	Optional []string `yaml:"-"`
+	// Empty are columns that are empty, and not missing, if no record of JSON or YAML has them.
+	Empty []string `yaml:"-" json:"-"`
+	// Remembered says which choices were made for an earlier file, and not for this one.
+	Remembered Remembered `yaml:"-" json:"-"`
 
 	inFolder bool // other files may have the keys that this one lacks
 }
+
+// Remembered names the choices that yield to what a file proves.
+type Remembered struct{ Encoding, Sheet, DecimalMarks bool }
 
 var separatorsByName = map[string]string{"comma": ",", "semicolon": ";", "tab": "\t", "pipe": "|", "space": " "}
 

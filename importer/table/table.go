@@ -58,6 +58,8 @@ type Row struct {
 	Raw string
 	// unended says that a row of delimited text lacks its line end, and openQuote that it lacks a closing quote mark.
 	unended, openQuote bool
+	// resemblesHeader says that it may be the header of a part with other columns.
+	resemblesHeader bool
 	// AfterGap says that an empty line stands between it and the row before.
 	AfterGap bool
 }
@@ -86,6 +88,8 @@ type Table struct {
 	Columns []string
 	// Prepare, if set, sees each sound row before it is visited. It may add computed cells, or drop the row.
 	Prepare func(*Row) (keep bool)
+	// IsData, if set, makes the reading stop at a row that resembles the header, unless it returns true for that row.
+	IsData func(Row) bool
 	// Lists are the columns whose cells are split into several values, so that 1,2 shows no decimal comma.
 	Lists []int
 
@@ -105,6 +109,8 @@ type Table struct {
 	cutOff     string
 	sheets     []string // the visible ones that hold a table, if none was asked for
 	rows       int      // the most that one reading has found, with those that it left out
+
+	outdatedMark string // a remembered decimal mark that the file has overruled
 
 	// split and unlistedKey are for records (json_fields.go).
 	split       map[string]bool
@@ -135,12 +141,17 @@ func Open(ctx context.Context, f *File, o Options, wanted []string) (*Table, err
 	if err != nil {
 		return nil, err
 	}
-	if o.Rows != "" && !t.hasRecords() {
+	if o.Rows != "" && !t.HasRecords() {
 		return nil, fmt.Errorf("--rows is for JSON and YAML, but the file is read as %s: see --format", t.Layout())
+	}
+	for _, name := range o.Empty {
+		if _, err := t.Index(name); errors.Is(err, ErrNoColumn) && t.HasRecords() {
+			t.Columns = append(t.Columns, name)
+		}
 	}
 	for _, name := range wanted {
 		column, err := t.Index(name)
-		if errors.Is(err, errNoColumn) && (slices.Contains(o.Optional, name) || o.inFolder && t.hasRecords()) {
+		if errors.Is(err, ErrNoColumn) && (slices.Contains(o.Optional, name) || o.inFolder && t.HasRecords()) {
 			continue
 		}
 		if err != nil {
@@ -181,22 +192,33 @@ func (t *Table) CutOff() string { return t.cutOff }
 func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 	t.notes, t.cutOff = nil, ""
 	header := newHeaderSet(t.Headings())
-	var last Row
+	var first, last Row
 	var rest tail
 	rows, gap := 0, false
 	err := t.source(ctx, func(row Row) error {
 		switch {
 		case t.options.LastRow > 0 && row.Line > t.options.LastRow:
-			return t.lookAtTail(&rest, row, last, t.headerLine > 0 && header.matches(row))
+			return t.lookAtTail(&rest, row, last, t.headerLine > 0 && (header.matches(row) || header.resembles(row, first, last)))
 		case row.Line <= t.headerLine:
-			return nil
+			return t.checkAbove(row, header)
 		case row.Raw == "" && !slices.ContainsFunc(row.Cells, Cell.filled):
 			gap = t.separator != "" || t.Format == XLSX // other formats have no lines
 			return nil
-		case t.headerLine > 0 && header.matches(row):
+		case t.headerLine == 0:
+		case !header.matches(row) && !header.resembles(row, first, last):
+		case t.keepsColumns(row):
 			gap = false
-			return t.skipRepeatedHeader(row)
+			t.notes.add(row.Line, "repeats the header and is skipped")
+			return nil
+		case header.matches(row):
+			return t.whichPart(row.Line, "repeats the header in another order")
+		default:
+			row.resemblesHeader = true
 		}
+		if err := t.checkSecondHeader(row); err != nil {
+			return err
+		}
+
 		gap = gap || row.AfterGap
 		rows++
 		if t.file.MaxRows > 0 && rows > t.file.MaxRows {
@@ -214,6 +236,9 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		}
 		row.AfterGap, gap = gap, false
 		last = row
+		if first.Line == 0 {
+			first = row
+		}
 		return visit(row)
 	})
 	t.rows = max(t.rows, rows+rest.rows)

@@ -22,6 +22,9 @@ func (t *Table) openText(ctx context.Context, wanted []string) (err error) {
 	if t.charset, err = charsetNamed(cmp.Or(marked, t.options.Encoding)); err != nil {
 		return err
 	}
+	if err := t.preferUTF8(ctx); err != nil {
+		return err
+	}
 	t.describe("%s", t.charset.name)
 	if marked != "" {
 		t.describe("byte-order mark")
@@ -35,11 +38,12 @@ func (t *Table) openText(ctx context.Context, wanted []string) (err error) {
 		return err
 	}
 
-	format := t.options.Format
-	if extension := strings.ToLower(path.Ext(t.file.name)); format == YAML || format == "" && (extension == ".yaml" || extension == ".yml") {
+	format, extension := t.options.Format, strings.ToLower(path.Ext(t.file.name))
+	if format == YAML || format == "" && (extension == ".yaml" || extension == ".yml") {
 		return t.openYAML(ctx, wanted)
 	}
-	namedJSON := slices.Contains([]string{".ndjson", ".jsonl"}, strings.ToLower(path.Ext(t.file.name)))
+	// Unlike a file of lines, a JSON document cannot be empty.
+	namedJSON := slices.Contains([]string{".ndjson", ".jsonl"}, extension) || extension == ".json" && strings.TrimSpace(head) != ""
 	if format == JSON || format == NDJSON || format == "" && (namedJSON || jsonStart.MatchString(head)) {
 		return t.openJSON(ctx, head, wanted)
 	}

@@ -87,16 +87,23 @@ func (t *Table) openWorkbook(ctx context.Context, wanted []string) error {
 	return t.fillMerges(ctx, w, chosen)
 }
 
+// Sheets returns the visible sheets of a workbook that hold a table, if the options name none.
+func (t *Table) Sheets() []string { return t.sheets }
+
 // CheckSheets fails if the table is one of several in a workbook, and the options name no sheet. It is for
 // callers that would guess the columns.
 func (t *Table) CheckSheets() error {
 	if len(t.sheets) < 2 {
 		return nil
 	}
+	return WhichSheet(t.sheets)
+}
 
+// WhichSheet asks which of several sheets is to be read.
+func WhichSheet(sheets []string) *Ambiguity {
 	const mostWays = 30
-	doubt := &Ambiguity{Problem: fmt.Sprintf("the workbook has tables in the sheets %s, and an import reads only one", List(t.sheets))}
-	for _, name := range t.sheets[:min(len(t.sheets), mostWays)] {
+	doubt := &Ambiguity{Problem: fmt.Sprintf("the workbook has tables in the sheets %s, and an import reads only one", List(sheets))}
+	for _, name := range sheets[:min(len(sheets), mostWays)] {
 		doubt.Ways = append(doubt.Ways, Way{Effect: "read " + Quote(name), Flag: "--sheet " + ShellWord(name), Key: "sheet: " + YAMLWord(name)})
 	}
 	return doubt

@@ -111,7 +111,7 @@ func (w *workbook) cell(c sheetCell) (Cell, error) {
 	case "b":
 		return Cell{Text: strconv.FormatBool(c.Value == "1" || c.Value == "true"), Kind: BooleanCell}, nil
 	case "e":
-		return Cell{Text: c.Value, Kind: StringCell, Problem: "it holds the spreadsheet error " + Quote(c.Value)}, nil
+		return errorCell(c.Value), nil
 	case "", "n":
 		var format numberFormat
 		if c.Style < uint(len(w.formats)) {
@@ -122,6 +122,11 @@ func (w *workbook) cell(c sheetCell) (Cell, error) {
 		return cell, nil
 	}
 	return Cell{Text: richText{Text: c.Value}.String(), Kind: Untyped}, nil
+}
+
+// errorCell is the cell of a formula that has failed.
+func errorCell(text string) Cell {
+	return Cell{Text: text, Kind: StringCell, Problem: "it holds the spreadsheet error " + Quote(text)}
 }
 
 // numberFormat is the part of a cell's format that changes what its number means.

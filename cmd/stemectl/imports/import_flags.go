@@ -142,7 +142,7 @@ func (f *importFlags) declareGuards(flags *pflag.FlagSet) {
 func (f *importFlags) declareEdition(flags *pflag.FlagSet) {
 	f.consents = map[compare.Consent]*bool{}
 	allow := func(c compare.Consent, usage string) { f.consents[c] = flags.Bool(string(c), false, usage) }
-	allow(compare.AllowRemovals, "accept an edition that removes more than half of a source, or renumbers records that a job matches")
+	allow(compare.AllowRemovals, "accept an edition that removes more than half of a source or a whole field, or renumbers records that a job matches")
 	allow(compare.AllowEarlier, "accept an edition whose timestamp is before that of the current one")
 	allow(compare.AllowCutOff, "accept a file whose last line lacks both its line end and some cells")
 	flags.BoolVar(&f.editionOptions.TakeOver, "take-over", false, "as an administrator, replace the claims of the signing key that imported a source before")
@@ -208,6 +208,9 @@ func (f *importFlags) withColumnFlags(m mapping.Mapping) mapping.Mapping {
 	}
 	apply(f.objectTypes, func(o *mapping.ColumnOptions, value string) { o.ObjectType = value })
 	apply(f.decimalMarks, func(o *mapping.ColumnOptions, value string) { o.DecimalMark = value })
+	if len(f.decimalMarks) > 0 {
+		m.File.Remembered.DecimalMarks = false
+	}
 	apply(f.missing, func(o *mapping.ColumnOptions, _ string) { o.Missing = nil })
 	apply(f.missing, func(o *mapping.ColumnOptions, value string) { o.Missing = append(o.Missing, value) })
 	apply(f.splits, func(o *mapping.ColumnOptions, value string) { o.Split = value })
@@ -270,8 +273,8 @@ func overlay(given givenFlags, file, flags mapping.Mapping) mapping.Mapping {
 		"format":              func() { file.File.Format = flags.File.Format },
 		"member":              func() { file.File.Member = flags.File.Member },
 		"rows":                func() { file.File.Rows = flags.File.Rows },
-		"sheet":               func() { file.File.Sheet = flags.File.Sheet },
-		"encoding":            func() { file.File.Encoding = flags.File.Encoding },
+		"sheet":               func() { file.File.Sheet, file.File.Remembered.Sheet = flags.File.Sheet, false },
+		"encoding":            func() { file.File.Encoding, file.File.Remembered.Encoding = flags.File.Encoding, false },
 		"separator":           func() { file.File.Separator = flags.File.Separator },
 		"quotes":              func() { file.File.Quotes = flags.File.Quotes },
 		"unescape":            func() { file.File.Unescape = flags.File.Unescape },

@@ -46,6 +46,30 @@ func (l *plainLookup) UsedTime(ctx context.Context, source, subject string, time
 	return used, err
 }
 
+func (l *plainLookup) LastLayout(ctx context.Context, source string) (last basis.Layout, _ error) {
+	err := l.ask(ctx, func(ctx context.Context) (err error) {
+		last, err = l.cluster.LastLayout(ctx, source)
+		return err
+	})
+	return last, err
+}
+
+func (l *plainLookup) HasSubject(ctx context.Context, source, subject string) (has bool, _ error) {
+	err := l.ask(ctx, func(ctx context.Context) (err error) {
+		has, err = l.cluster.HasSubject(ctx, source, subject)
+		return err
+	})
+	return has, err
+}
+
+func (l *plainLookup) LastImportOf(ctx context.Context, source, file string) (times basis.ImportTimes, _ error) {
+	err := l.ask(ctx, func(ctx context.Context) (err error) {
+		times, err = l.cluster.LastImportOf(ctx, source, file)
+		return err
+	})
+	return times, err
+}
+
 func (l *plainLookup) ask(ctx context.Context, question func(context.Context) error) (err error) {
 	if l.absent || !l.app.HasDatabase() {
 		return nil
