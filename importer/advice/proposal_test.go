@@ -206,7 +206,7 @@ func TestWhereTheRecordsOfADocumentAre(t *testing.T) {
 
 func TestAColumnOfMarksForMissingValuesIsNoSubject(t *testing.T) {
 	survey, columns := surveyOf(t, "date,USD,CYP"+numbered("2024-03-#,1.#,N/A", 10, 30))
-	if got := survey.Propose(columns, nil); got.Subject != "" {
+	if got := survey.Propose(columns, nil); got.Subject != "date" {
 		t.Errorf("the subject is %q", got.Subject)
 	}
 }

@@ -2,6 +2,7 @@ package advice
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -50,6 +51,9 @@ type column struct {
 	// integers are its whole numbers, in the order of the rows.
 	integers []int64
 	examples []string
+	times    timeCells
+	// narrowest and widest are the lengths of its cells.
+	narrowest, widest int
 }
 
 // Survey describes the columns of a table.
@@ -101,6 +105,9 @@ func (c *column) add(cell table.Cell, seed maphash.Seed) {
 		return
 	}
 	c.cells, c.filled, c.letters = append(c.cells, maphash.String(seed, text)|1), c.filled+1, c.letters+len(text)
+	c.narrowest, c.widest = min(cmp.Or(c.narrowest, len(text)), len(text)), max(c.widest, len(text))
+	c.times.add(c.name, text)
+
 	n, err := strconv.ParseInt(text, 10, 48)
 	switch {
 	case slices.ContainsFunc(cell.Items(""), func(item table.Cell) bool { return item.Problem != "" }):

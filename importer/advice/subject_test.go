@@ -1,0 +1,37 @@
+package advice
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestMeasurementsAndTimesInAGuess(t *testing.T) {
+	const early, late = "2020-05-01T10:00:00", "2020-05-01T10:05:00"
+	times := strings.NewReplacer("@1", early, "@2", late)
+	for name, c := range map[string]struct{ rows, want string }{
+		"a log":                      {"sensor,time,temp A,@1,20.5 B,@1,18.1 A,@2,20.7 B,@2,18.1", "sensor @time"},
+		"of whole numbers":           {"sensor,when,ppm A,@1,412 B,@1,530 A,@2,418 B,@2,544", "sensor @when"},
+		"of numbered sensors":        {"sensor,time,ppm 71,@1,412 72,@1,530 71,@2,418 72,@2,544", "sensor @time"},
+		"of one sensor":              {"time,sensor,ppm @1,A,412 @2,A,418", "sensor @time"},
+		"of a column called subject": {"subject,time,ppm A,@1,412 A,@2,418", "subject @time"},
+		"numbered shops":             {"date,shop,sales 2020-01-01,7,412 2020-01-01,9,530 2020-01-02,7,418 2020-01-02,9,544", "shop @date"},
+		"years":                      {"land,year,gdp A,2019,412 A,2020,530 B,2019,418 B,2020,544", "land @year"},
+		"months":                     {"land,month,gdp A,2019-01,1.5 A,2019-02,2.5 A,2019-03,2.5 B,2019-01,1.5 B,2019-02,2.5 B,2019-03,2.5", "land @month"},
+		"years before 1970":          {"land,year,gdp A,1950,412 A,2020,530 B,1950,418 B,2020,544", "land year"},
+		"fractions of a second":      {"sensor,time,ppm A,@1.1,412 A,@1.2,418", "sensor time"},
+		"only times":                 {"date,steps,floors 2020-01-01,8412,3 2020-01-02,7530,9", "date"},
+		"times behind a measurement": {"temp,time 20,@1 23,@2", "time"},
+		"years as names":             {"year,winner,goals 2010,A,2.5 2014,A,2.5 2018,B,1.5 2022,B,1.5", "year"},
+		"repeated names":             {"kind,mass,wing A,3750,181 A,3800,186 B,3250,195 B,3450,193", "kind"},
+		"postal codes":               {"zip,town,people 10115,A,412 10117,A,530 20095,B,418 20097,B,544", "zip"},
+		"namesakes":                  {"name,born,town A,1990-01-05,X B,1991-02-06,X C,1992-03-07,Y A,1993-04-08,Y", "name"},
+		"orders":                     {"order,customer,time O1,A,@1 O2,A,@2 O3,B,@1", "order"},
+	} {
+		s, columns := surveyOf(t, times.Replace(c.rows))
+		p := s.Propose(columns, nil)
+		got := strings.Join(strings.Fields(p.Subject+" "+p.SubjectPart+" @"+p.Timestamp), " ")
+		if strings.TrimSuffix(got, " @") != c.want {
+			t.Errorf("%s: got %+v, want %q", name, p, c.want)
+		}
+	}
+}
