@@ -64,6 +64,8 @@ func TestFaultsOfAJobAreNamed(t *testing.T) {
 		{"sources:\n  a: " + wells + ", class: Best}", `"Best"`},
 		{"sources:\n  a: " + wells + ", copies: b}", `a copies "b", but the job's sources are a`},
 		{"sources:\n  a: " + wells + ", copies: b}\n  b: " + wells + ", copies: a}", "a copies itself"},
+		{`predicates: {level: {allow: "LOW, HIGH"}}`, "allow has a comma outside a list: write allow: [LOW, HIGH] for several values, or allow: ['LOW, HIGH'] for one"},
+		{`predicates: {level: {prefer: "desk,feed"}}`, "prefer has a comma outside a list"},
 		{"predicates: {depth: {tolerance: 1}}", "predicate depth: tolerance: only numbers"},
 		{"predicates: {depth: {typ: number}}", `unknown key "typ": the keys are aliases, allow, changes, `},
 		{"predicates: {tags: {many: true}}", `unknown key "many": write "values: many"`},

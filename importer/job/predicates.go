@@ -64,6 +64,8 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Schema, d
 			return nil, nil, fmt.Errorf(`line %d: unknown key %q: write "values: %[2]s"`, node.Line, key)
 		case !known:
 			return nil, nil, fmt.Errorf("line %d: unknown key %s: the keys are %s", node.Line, table.Quote(key), strings.Join(slices.Sorted(maps.Keys(kinds)), ", "))
+		case kind == reflect.Slice && strings.Contains(node.Value, ","): // a flag would split it
+			return nil, nil, errComma(key, &node)
 		case key == "aliases" || key == "allow":
 			fields[key], err = decodeAs[mapping.OneOrMore](&node)
 		case key == "prefer":

@@ -132,3 +132,13 @@ func inJobTerms(err error) error {
 	}
 	return fmt.Errorf("%w (in a job, --%s is the mapping's key %s)", err, m[1], strings.ReplaceAll(m[1], "-", "_"))
 }
+
+// errComma refuses a text with a comma under a key that takes a list.
+func errComma(key string, text *yaml.Node) error {
+	var items []string
+	for item := range strings.SplitSeq(text.Value, ",") {
+		items = append(items, table.YAMLWord(strings.TrimSpace(item)))
+	}
+	return fmt.Errorf("line %d: %s has a comma outside a list: write %[2]s: [%[3]s] for several values, or %[2]s: [%[4]s] for one",
+		text.Line, key, strings.Join(items, ", "), table.YAMLWord(text.Value))
+}
