@@ -45,6 +45,16 @@ def test_removed_rows_go(db: Client, name: str) -> None:
     assert db.import_dataframe(second.iloc[:0], name, allow_removals=True)["edition"]["removed"]
 
 
+def test_the_order_of_numbers_is_asked_about(db: Client, name: str) -> None:
+    frame = pd.DataFrame({"subject": [name], "spot": [[59.9, 10.7]], "sizes": [{41, 40}]})
+    with pytest.raises(StemeDBError, match="spot has numbers, whose order may matter"):
+        db.import_dataframe(frame, name)
+
+    report = db.import_dataframe(frame, name, mapping={"columns": {"spot": {"ordered": True}}})
+    assert report["claims"] == 3
+    assert stored(db, name)["spot"] == "[59.9, 10.7]"
+
+
 def test_cells_keep_their_types(db: Client, name: str) -> None:
     columns: dict[str, tuple[Any, Any]] = {
         "count": (pd.array([0, None], dtype="Int64"), 0),

@@ -132,6 +132,7 @@ def _mapping(
 ) -> dict[str, Any]:
     # In a DataFrame, a cell has its type and says itself whether it is missing.
     mapping: dict[str, Any] = {"source": source, "object_type": "auto", "missing": []}
+    mapping["guessed"] = True  # so that the order of a list of numbers is not dropped unasked
     mapping |= {
         k: v for k, v in options.items() if k in ("source_class", "confidence", "timestamp")
     }
@@ -149,7 +150,21 @@ def _mapping(
         taken = {*parts, *(name for key, name in mapping.items() if key.endswith("_column"))}
         others = [name for name in columns if name not in taken]
         mapping.setdefault("value_columns", _names(options.get("columns", others)))
+    _mark_sets(columns, mapping)
     return mapping
+
+
+def _mark_sets(columns: dict[str, Any], mapping: dict[str, Any]) -> None:
+    """Say which columns hold Python's sets, which have no order to ask about."""
+    for name in mapping.get("value_columns") or [mapping.get("object_column")]:
+        if name not in columns or columns[name].dtype.kind != "O":
+            continue
+
+        cells = columns[name]
+        has_sets = any(isinstance(cell, set | frozenset) for cell in cells)
+        if has_sets and not any(isinstance(cell, list | tuple) for cell in cells):
+            given = mapping.get("columns", {})
+            mapping["columns"] = {**given, name: {"ordered": False, **given.get(name, {})}}
 
 
 def _names(given: object) -> list[str]:
