@@ -9,27 +9,28 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-type memberKey struct{}
-
-// member is the header that names the import of a write, with its value.
-type member struct{ header, id string }
+// memberKey is a header that names the import of a write. Its value in a context is the id.
+type memberKey string
 
 // Stage returns a context in which claims, steps of imports, aliases and descriptions are staged under
 // an id, which assertion.NewStageID makes. None of them counts until Publish stores them all together.
 // The result of each write says what publishing would make of it. The cluster's format must be raised.
 func Stage(ctx context.Context, id assertion.Hash) context.Context {
-	return context.WithValue(ctx, memberKey{}, member{v1.HeaderStage, id.String()})
+	return context.WithValue(ctx, memberKey(v1.HeaderStage), id.String())
 }
 
 // ForImport returns a context in which the cluster notes that new claims belong to an import, so that
-// ImportRecords lists them even if no step does. They count at once. The cluster's format must be raised.
+// ImportRecords lists them even if no step does. They count at once, unless the context is a Stage's too.
+// As cells of a table, they are refused where another signing key keeps the value. The cluster's format must be raised.
 func ForImport(ctx context.Context, id assertion.Hash) context.Context {
-	return context.WithValue(ctx, memberKey{}, member{v1.HeaderImport, id.String()})
+	return context.WithValue(ctx, memberKey(v1.HeaderImport), id.String())
 }
 
 func passMember(req *http.Request) {
-	if m, ok := req.Context().Value(memberKey{}).(member); ok && req.Method != http.MethodGet {
-		req.Header.Set(m.header, m.id)
+	for _, header := range []string{v1.HeaderStage, v1.HeaderImport} {
+		if id, ok := req.Context().Value(memberKey(header)).(string); ok && req.Method != http.MethodGet {
+			req.Header.Set(header, id)
+		}
 	}
 }
 

@@ -154,7 +154,7 @@ func (r *stepWriter) noteBatch(ctx context.Context, b *batch, keys map[string]si
 	err := r.send(ctx, steps)
 	if restores && errors.Is(err, client.Code(v1.CodeNotOwner)) {
 		return fmt.Errorf("some claims of the file were withdrawn, and only another signing key can bring them back; "+
-			"state them anew with a later --timestamp: %w", err)
+			"state them anew with a later --timestamp or, if the rows have dates, with another --confidence: %w", err)
 	}
 	return err
 }

@@ -71,6 +71,9 @@ func (f *folder) chooseSigner(ctx context.Context, source string) (signer, error
 	if owner == nil && err == nil {
 		owner, err = search.byClaims(ctx)
 	}
+	if _, refused := delivery.RefusalOf(err); refused { // the API key may not cite the source, which the import will report
+		return fallback, nil
+	}
 	if owner == nil {
 		return fallback, err
 	}
@@ -107,9 +110,6 @@ func (s *ownerSearch) byImports(ctx context.Context) (owner *signer, _ error) {
 func (s *ownerSearch) byClaims(ctx context.Context) (*signer, error) {
 	for _, candidate := range s.atHand {
 		page, err := s.node.Query(ctx, client.Query{Source: &s.source, Agent: &candidate.agent, IncludeRetracted: true, Limit: 1})
-		if _, refused := delivery.RefusalOf(err); refused { // the API key may not cite the source, which the import will report
-			return nil, nil
-		}
 		if err != nil {
 			return nil, err
 		}

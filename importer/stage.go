@@ -106,12 +106,12 @@ func (t *Transaction) sendClaims(ctx context.Context, s *staging, r *run, to Sen
 	staged := ctx
 	if s.Report.Editions > 0 {
 		staged = t.Context(ctx)
+		if !r.options.Edition.TakeOver { // which withdraws what other keys say in the file's cells
+			staged = client.ForImport(staged, t.ID)
+		}
 		if err := t.beginEdition(ctx); err != nil {
 			return err
 		}
-	}
-	if r.options.Edition.TakeOver { // the comparison withdraws what other keys say in the file's cells
-		staged = client.Verbatim(staged)
 	}
 	err := r.sendAll(staged, to)
 	if checkQuotaOnRefusal && errors.Is(err, client.Code(v1.CodeQuotaExceeded)) {

@@ -37,7 +37,7 @@ func TestOnlyASetOrACellIsRefusedForAMisfit(t *testing.T) {
 		"a misfit":          {claims: set("door", "blue"), refused: 1},
 		"a list":            {claims: append(set("door", "red", "blue"), set("gate", "red", "green")...), refused: 2},
 		"a plain claim":     {claims: []*assertion.Assertion{says("ann", "door", "blue")}},
-		"an imported cell":  {claims: []*assertion.Assertion{says("ann", "door", "blue"), says("ann", "gate", "red")}, request: ingest.Request{Import: assertion.NewStageID().String()}, refused: 1},
+		"an imported cell":  {claims: []*assertion.Assertion{says("ann", "door", "blue"), says("ann", "gate", "red")}, request: ingest.Request{Import: assertion.NewStageID().String(), Cells: true}, refused: 1},
 		"a retry":           {claims: earlier},
 		"an export":         {claims: set("door", "blue"), request: ingest.Request{NoHints: true}},
 	} {

@@ -27,15 +27,14 @@ type signerFindings struct {
 }
 
 // replaces reports whether a claim is a set or an unset, is a cell of an imported table, or has a condition. An import
-// of an export repeats what was written elsewhere, and says so by asking for no hints. An edition that takes its source
-// over withdraws the values in its way, and says so by staging its claims verbatim.
+// of an export repeats what was written elsewhere, and says so by asking for no hints. A stage may withdraw the values in
+// its way, as a take-over does, so it is checked only if it says that it has cells.
 func (w *write) replaces(claim *assertion.Assertion) bool {
 	if w.UnchangedSince != nil {
 		return true
 	}
 
-	takesOver := w.Staged && w.Verbatim
-	if w.NoHints || takesOver {
+	if w.NoHints || w.Staged && !w.Cells {
 		return false
 	}
 	return w.isComplete(claim) && !claim.Qualifiers().Denies
@@ -43,7 +42,7 @@ func (w *write) replaces(claim *assertion.Assertion) bool {
 
 // isComplete reports whether a claim is checked as all that its signer says on the question. An imported cell is.
 func (w *write) isComplete(claim *assertion.Assertion) bool {
-	return w.Import != "" || claim.Complete()
+	return w.Cells || claim.Complete()
 }
 
 // checkSigners fills in w.signers for a write without a condition. This node's own state suffices to let a claim
@@ -74,7 +73,7 @@ func (w *write) checkSigners(claims ...*assertion.Assertion) error {
 // findSigners fills in w.signers from one state.
 func (w *write) findSigners(r query.Reader, claims []*assertion.Assertion) (err error) {
 	w.signers = signerFindings{}
-	check := counts.SignerCheck{Reader: r, Imported: w.Import != "", Staged: w.Staged}
+	check := counts.SignerCheck{Reader: r, Imported: w.Cells, Staged: w.Staged}
 
 	var access counts.Access
 	var last *assertion.Assertion
@@ -112,7 +111,7 @@ func (w *write) noteFirst(r query.Reader, claim *assertion.Assertion, access cou
 	if access.Refusal != nil {
 		found.refusals[claim] = access.Refusal
 	}
-	if w.Import != "" && w.UnchangedSince == nil { // nearly every cell is a first value, and the log's check would slow every node down
+	if w.Cells && w.UnchangedSince == nil { // nearly every cell is a first value, and the log's check would slow every node down
 		return
 	}
 	found.firsts[claim] = &assertion.FirstValue{Checked: r.Index(), Scope: w.scope()}
@@ -141,7 +140,7 @@ func (w *write) refuseOtherSigners(claims []*assertion.Assertion, indexes []int,
 		result := &results[indexes[i]]
 		result.Hash = new(claim.ContentHash())
 		refuse(result, otherSigner(why))
-		if w.Import != "" { // whose other cells are stored
+		if w.Cells { // whose other cells are stored
 			result.Detail = why.Detail
 		}
 	}

@@ -100,14 +100,13 @@ func TestAnImportedCellIsRefusedWhereASetIs(t *testing.T) {
 		stored  *assertion.Assertion
 		want    string
 	}{
-		"a plain import":         {ingest.Request{Import: id}, sets("bob", "sky", "grey", forShop), v1.CodeOtherSigner},
-		"an edition":             {ingest.Request{Import: id, Staged: true}, sets("bob", "sky", "grey", forShop), v1.CodeOtherSigner},
-		"a take-over":            {ingest.Request{Import: id, Staged: true, Verbatim: true}, sets("bob", "sky", "grey", forShop), ""},
-		"no take-over":           {ingest.Request{Import: id, Verbatim: true}, sets("bob", "sky", "grey", forShop), v1.CodeOtherSigner},
+		"a plain import":         {ingest.Request{Import: id, Cells: true}, sets("bob", "sky", "grey", forShop), v1.CodeOtherSigner},
+		"an edition":             {ingest.Request{Import: id, Staged: true, Cells: true}, sets("bob", "sky", "grey", forShop), v1.CodeOtherSigner},
+		"a take-over":            {ingest.Request{Import: id, Staged: true}, sets("bob", "sky", "grey", forShop), ""},
 		"no import":              {ingest.Request{}, sets("bob", "sky", "grey", forShop), ""},
-		"the own value":          {ingest.Request{Import: id}, sets("ann", "sky", "grey", forShop), ""},
-		"a plain claim":          {ingest.Request{Import: id}, says("bob", "sky", "grey", forShop), ""},
-		"a new source's edition": {ingest.Request{Import: id, Staged: true}, sets("bob", "sky", "grey"), ""},
+		"the own value":          {ingest.Request{Import: id, Cells: true}, sets("ann", "sky", "grey", forShop), ""},
+		"a plain claim":          {ingest.Request{Import: id, Cells: true}, says("bob", "sky", "grey", forShop), ""},
+		"a new source's edition": {ingest.Request{Import: id, Staged: true, Cells: true}, sets("bob", "sky", "grey"), ""},
 	} {
 		f := newFixture(t).holds(c.stored)
 		answer, err := f.AssertBatch(t.Context(), c.request, lines(t, says("ann", "sky", "blue", forShop), says("ann", "sea", "blue", forShop)))
@@ -116,6 +115,20 @@ func TestAnImportedCellIsRefusedWhereASetIs(t *testing.T) {
 		if got := answer.Results; got[0].Code != c.want || got[1].Status != v1.StatusCreated {
 			t.Errorf("%s: got %+v", name, got)
 		}
+	}
+}
+
+func TestAnImportedCellIsRefusedUnderEveryName(t *testing.T) {
+	named := func(a *assertion.Assertion) { a.Predicate = "hue" }
+	f := newFixture(t).holds(sets("bob", "sky", "grey", forShop), &assertion.Alias{Name: "heaven", Canonical: "sky"},
+		&assertion.Schema{Name: "hue", Aliases: []string{"colour"}, Values: assertion.ValuesOne})
+
+	cells := lines(t, says("ann", "sea", "blue", forShop, named), says("ann", "sky", "blue", forShop, named), says("ann", "heaven", "blue", forShop))
+	answer, err := f.AssertBatch(t.Context(), ingest.Request{Import: assertion.NewStageID().String(), Cells: true}, cells)
+	f.must(err)
+
+	if got := answer.Results; got[0].Status != v1.StatusCreated || got[1].Code != v1.CodeOtherSigner || got[2].Code != v1.CodeOtherSigner {
+		t.Errorf("got %+v", got)
 	}
 }
 

@@ -73,7 +73,7 @@ func TestARefusalNamesTheHeaderThatIsAtFault(t *testing.T) {
 	if _, err := w.Assert(t.Context(), inStage(nil), correction(t, "ann", old, says("ann", "sky", "blue"))); refusal(err) != assertion.CodeInvalidField+" "+v1.HeaderStage {
 		t.Errorf("a staged correction: %v", err)
 	}
-	w.called("read local", "read local", "read local") // the checks of imported cells come first, and nothing is written
+	w.called()
 }
 
 func TestOnlyBasesOpenAStageThatHasNoRecords(t *testing.T) {

@@ -137,11 +137,12 @@ type Request struct {
 	// Lenient says that repetition and low quality only flag the claims; see limits.Config.Lenient.
 	Lenient bool
 	// Verbatim asks that decisions and descriptions be stored as they are, without a new basis or copied rules.
-	// With Staged, it says that the claims take their source over.
 	Verbatim bool
 	// Staged says that Import is the id of a stage. Without it, Import is that of a plain import, or empty.
 	Staged bool
 	Import string
+	// Cells says that the claims are the cells of a table, which are checked like sets.
+	Cells bool
 	// NoHints asks that the results of a batch have no warnings, hints or replaced values, and that no
 	// result says whether the write counts. A description then copies no rules.
 	NoHints bool

@@ -101,7 +101,7 @@ func (c *call) writeRequest() ingest.Request {
 		Lenient: c.server.limits.Lenient(c.key),
 		Nonce:   header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp), Vouch: header.Get(v1.HeaderVouch) == "true",
 		Verbatim: header.Get(v1.HeaderVerbatim) == "true", Staged: stage != "", Import: cmp.Or(stage, header.Get(v1.HeaderImport)), TimeLimit: timeLimit{c},
-		NoHints: header.Get(v1.HeaderPrefer) == v1.PreferMinimal, UnchangedSince: c.unchangedSince}
+		Cells: header.Get(v1.HeaderImport) != "", NoHints: header.Get(v1.HeaderPrefer) == v1.PreferMinimal, UnchangedSince: c.unchangedSince}
 }
 
 // timeLimit lets package ingest start the time of a call.

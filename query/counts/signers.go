@@ -37,6 +37,8 @@ type SignerCheck struct {
 
 	// unused says of the sources so far whether they have no claims.
 	unused map[assertion.Hash]bool
+	// schemas has those of the predicates so far, or nil for one that has none.
+	schemas map[string]*assertion.Schema
 	// keepers has the results of readKeeper, and counted is how many claims those took.
 	keepers map[signerOnSource]keeperRecords
 	counted int
@@ -62,9 +64,9 @@ func (s *SignerCheck) Access(a *assertion.Assertion) (Access, error) {
 		return Access{}, nil
 	}
 
-	if s.Staged {
-		unused, err := s.isUnused(a.SourceHash)
-		if err != nil || unused {
+	if s.Imported {
+		free, err := s.isFree(a)
+		if err != nil || free {
 			return Access{First: true}, err
 		}
 	}
@@ -93,6 +95,55 @@ func (s *SignerCheck) Access(a *assertion.Assertion) (Access, error) {
 		return Access{}, err
 	}
 	return Access{First: true, Refusal: refusal}, nil
+}
+
+// isFree reports whether the source says nothing on the question of a claim, and no rule prefers it. That holds for
+// most cells of a table, and usually takes one read. If it is false, the claim may still be allowed.
+func (s *SignerCheck) isFree(a *assertion.Assertion) (bool, error) {
+	if s.Staged {
+		unused, err := s.isUnused(a.SourceHash)
+		if err != nil || unused {
+			return unused, err
+		}
+	}
+
+	schema, err := s.schemaOf(a.Predicate)
+	if err != nil || schema != nil && slices.Contains(schema.Preferred(), a.NamedSource()) {
+		return false, err
+	}
+
+	subjects, _, err := s.Reader.View.Aliases(a.Subject)
+	if err != nil {
+		return false, err
+	}
+
+	for _, subject := range subjects {
+		for _, predicate := range assertion.PredicateNames(a.Predicate, schema) {
+			statements, _, err := s.Reader.View.SourceOutline(assertion.Question{Subject: subject, Predicate: predicate}, a.SourceHash, false)
+			if err != nil || statements > 0 {
+				return false, err
+			}
+		}
+	}
+	return true, nil
+}
+
+// schemaOf reads the schema of a predicate once.
+func (s *SignerCheck) schemaOf(predicate string) (*assertion.Schema, error) {
+	if schema, known := s.schemas[predicate]; known {
+		return schema, nil
+	}
+
+	_, schema, err := s.Reader.PredicateNames(predicate)
+	if err != nil {
+		return nil, err
+	}
+
+	if s.schemas == nil {
+		s.schemas = map[string]*assertion.Schema{}
+	}
+	s.schemas[predicate] = schema
+	return schema, nil
 }
 
 // isUnused reports whether a source has no claims. One read then answers for a whole batch of its first edition.
@@ -278,7 +329,8 @@ func (s *SignerCheck) adviceOnKeeper(a *assertion.Assertion, keeper voice) (stri
 	advice := ""
 	if !found.latestImport.IsZero() {
 		advice = "; to update all sources of that key's import, sign with the keys of its keyring, or run stemectl source imports undo " + found.latestImport.Short() +
-			", and repeat that stemectl import with --timestamp now, without --edition, and with your key in STEMEDB_SIGNING_KEY"
+			", and repeat that stemectl import with your key in STEMEDB_SIGNING_KEY, without --edition, and with --timestamp now " +
+			"(or, if its rows have dates, with another --confidence, such as 0.99)"
 	}
 	return advice + fmt.Sprintf("; only if that key is lost, an administrator can name yours as its successor: stemectl keys signing-keys succeed %.12s %s; "+
 		"your key then speaks for that key's %s", keeper.agent.String(), a.Signatures[0].AgentID, found.amount), nil
