@@ -10,7 +10,8 @@ import (
 	"github.com/stemedb/stemedb/importer/table"
 )
 
-// keepTexts reads a mixed column as texts if its source has stored it so, as version 0.3 always did.
+// keepTexts reads a mixed column as texts if its source has stored it so, as version 0.3 always did. So it does with a
+// column whose rows were imported before its schema gave it a type.
 // An unchanged file then adds nothing. An edition has seen to that already, if the earlier import was recorded.
 func (a *adopter) keepTexts(ctx context.Context) error {
 	columns, err := a.plan.KeepTexts(ctx, a.storedAsTexts)
@@ -32,13 +33,17 @@ func (a *adopter) storedAsTexts(ctx context.Context, samples []mapping.Sample) (
 		}
 	}
 	for i, n := range names {
-		page, err := a.earlier.Query(ctx, client.Query{Subject: n.Subject, Predicate: n.Predicate, Source: new(client.SourceHash(n.Source)), IncludeRetracted: true})
+		at := samples[i].At
+		page, err := a.earlier.Query(ctx, client.Query{Subject: n.Subject, Predicate: n.Predicate, Source: new(client.SourceHash(n.Source)), IncludeRetracted: true, AsOf: at})
 		if _, refused := delivery.RefusalOf(err); refused { // such as a subject outside the prefix of the API key
 			continue
 		} else if err != nil {
 			return false, err
 		}
 		for _, claim := range page.Assertions {
+			if at != nil && claim.Timestamp != *at {
+				continue
+			}
 			if claim.Object == samples[i].Typed || claim.Object == samples[i].Text {
 				return claim.Object == samples[i].Text, nil
 			}

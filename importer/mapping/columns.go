@@ -29,10 +29,12 @@ type valueColumn struct {
 	ordered   *bool              // as in ColumnOptions
 	lists     bool               // the file itself has lists in it
 	counts    map[table.Type]int // of the claims, for the report
-	// samples are its first claims that are no texts, if it is mixed.
+	// samples are its first claims that are no texts, if it is mixed or retyped.
 	samples []Sample
 	// versions are some of its numbers that end in .9 or .10.
 	versions map[string]bool
+	// retyped says that a plain import would read it as texts, but for the type in its schema.
+	retyped bool
 	// inLastEdition says that the last edition has values in it.
 	inLastEdition bool
 	// dateFormat is the one that the mapping gives, and ownDateFormat says that it is given for this column alone.

@@ -56,6 +56,7 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn) error {
 	c.amounts = c.newAmountColumn(d)
 	if p.Basis == nil { // which has done this already
 		basis.Follow(&c.Column, d, c.untyped)
+		c.retyped = c.untyped && d.Type != "" && c.Type != table.Text && c.amounts == nil
 	}
 	if d.Type == assertion.TypeDate && (c.Type == table.Text || c.Type == table.Auto) {
 		c.dates = p.newDateColumn(c, table.DateFormat(d.DateOrder))
