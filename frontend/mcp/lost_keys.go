@@ -2,7 +2,6 @@ package mcp
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -59,9 +58,6 @@ func (c *call) checkSigner(ctx context.Context, req v1.SignerCheckRequest, probl
 
 	req.AgentID, req.Name = assertion.AgentOf(c.Key), c.Name
 	checked, err := c.Client.CheckSigner(ctx, req)
-	if errors.Is(err, client.Code(v1.CodeRouteNotFound)) { // a node of 0.10 cannot tell
-		return nil
-	}
 	if err != nil || checked.LostKey == nil {
 		return err
 	}

@@ -216,6 +216,17 @@ def test_an_error_names_the_version_of_an_older_node(
     assert (f"has version {version}; upgrade it" in str(error)) == too_old
 
 
+def test_a_node_that_cannot_check_the_signer_gets_no_fact(fake: FakeNodes) -> None:
+    refusal = Answer({"code": "route_not_found"}, 404, {"X-Stemedb-Node": "b"})
+    status = Answer({"members": [{"node": "b", "version": "0.10.0"}]})
+    names = Answer({kind: [{"use": "x"}] for kind in ("subjects", "predicates", "sources")})
+    with pytest.raises(NodeTooOldError):
+        Memory(fake.play(names, refusal, status)).remember("x", "x", 1, "x")
+
+    paths = [each.path.split("?")[0] for each in fake.requests]
+    assert paths == ["/v1/spellings", "/v1/signers/check", "/v1/cluster"]
+
+
 def test_a_refusal_stands_if_the_node_does_not_tell_its_version(fake: FakeNodes) -> None:
     refusal = Answer({"code": "route_not_found"}, 404, {"X-Stemedb-Node": "b"})
     with pytest.raises(APIError, match=r"^route_not_found"):

@@ -7,7 +7,7 @@ from typing import Any
 from ._prepare import _prepare
 from .claim import Claim
 from .client import AsyncClient
-from .errors import APIError, LostKeyError
+from .errors import LostKeyError
 from .forgetting import StillStated
 from .keys import Key
 
@@ -55,12 +55,7 @@ class Identity:
             return None
 
         body = {name: value for name, value in {**request, "name": self.name}.items() if value}
-        try:
-            checked = await _prepare(self.client, "/v1/signers/check", self.key, body)
-        except APIError as error:
-            if error.code != "route_not_found":  # a node of 0.10 cannot tell
-                raise
-            return None
+        checked = await _prepare(self.client, "/v1/signers/check", self.key, body)
         return checked.get("lost_key")
 
 

@@ -1,5 +1,5 @@
 // Asking the node whether claims that a memory cannot replace or forget are its own agent's.
-import { ApiError, StemeDBError } from "../errors.js";
+import { StemeDBError } from "../errors.js";
 import type { Claim } from "../signing/claim.js";
 import type { Schemas } from "../types.js";
 import type { Author } from "./author.js";
@@ -49,13 +49,8 @@ async function check(author: Author, problem: string, request: Request): Promise
 async function ask({ client, key, name }: Author, request: Request): Promise<Schemas["WhyNot"] | undefined> {
   if (name === undefined) return undefined;
 
-  try {
-    const body = { ...request, name, agent_id: key.agentId };
-    return (await client.request("post", "/v1/signers/check", { body })).lost_key;
-  } catch (error) {
-    if (error instanceof ApiError && error.code === "route_not_found") return undefined; // a node of 0.10 cannot tell
-    throw error;
-  }
+  const body = { ...request, name, agent_id: key.agentId };
+  return (await client.request("post", "/v1/signers/check", { body })).lost_key;
 }
 
 function unsigned(claims: readonly object[]): Request["claims"] {
