@@ -18,6 +18,8 @@ const (
 	shortName = 3
 	// groupDigits is how many digits follow a separator of thousands.
 	groupDigits = 3
+	// codeDigits is the number of digits from which a value seldom occurs for another reason.
+	codeDigits = 4
 )
 
 // personal are the words by which a sentence speaks of the user.
@@ -133,6 +135,20 @@ func Names(said, claim *assertion.Claim, isReply bool) bool {
 	size := len(strings.TrimSpace(m.phrases[0]))
 	distinctive := (isReply || size > shortValue) && !slices.Contains(bareAnswers, m.phrases[0])
 	return size > 0 && m.hasPhrase(words) && (distinctive || vocabularyOf(claim.Predicate).occursIn(words))
+}
+
+// Restates is Names for a passage that must be about the claim: it also has a word of the predicate, unless the value
+// is a code, such as a PIN or a phone number.
+func Restates(said, claim *assertion.Claim) bool {
+	digits := 0
+	for _, r := range display.Value(claim.Object) {
+		if unicode.IsDigit(r) {
+			digits++
+		}
+	}
+
+	words := phraseOf(withoutSpeaker(said.Object.String()))
+	return Names(said, claim, false) && (digits >= codeDigits || vocabularyOf(claim.Predicate).occursIn(words))
 }
 
 // partsIn returns the parts of the name that are among some words, with their capitals.

@@ -98,6 +98,7 @@ func TestErasingAFactTakesItsMessagesAndStopsForOtherFacts(t *testing.T) {
 		{chat: "u add 7391; a I keep 7391; u Thanks; a Fine", want: "7391|assistant: I keep 7391|user: add 7391"},
 		{chat: "u add 42; a So 42; u Any bus; a Take line 42", want: "42|assistant: So 42|user: add 42"},
 		{chat: "u add Graz; u Bo likes Graz", want: "Graz|user: add Graz"},
+		{chat: "u add 7391; u So is it 7391; B I have 7391", want: "7391|user: So is it 7391|user: add 7391"},
 		{chat: "u add nuts; u also soy", value: "soy", want: "soy|user: also soy"},
 		{chat: "u add nuts+soy", want: "nuts|soy|user: add nuts+soy"},
 		{chat: "u add nuts+soy", value: "soy", want: v1.CodeBacksOtherFacts},

@@ -10,6 +10,8 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/internal/memory/chat"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
+	"github.com/stemedb/stemedb/internal/memory/prose"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/recall"
 )
@@ -65,8 +67,8 @@ func (f *forgetPlan) takeMessagesOfFacts() error {
 	return nil
 }
 
-// messagesStating returns the passages of the messages that some facts were drawn from, and of the assistant's that
-// repeat their values. It leaves in Texts the others that have such a value, perhaps for another reason.
+// messagesStating returns the passages of the messages that some facts were drawn from, and of those that
+// repeat them. It leaves in Texts the others that have such a value, perhaps for another reason.
 func (f *forgetPlan) messagesStating(facts []*assertion.Claim) ([]*assertion.Claim, error) {
 	origins, replies, err := f.originsOf(facts)
 	if err != nil {
@@ -88,7 +90,11 @@ func (f *forgetPlan) messagesStating(facts []*assertion.Claim) ([]*assertion.Cla
 		return nil, err
 	}
 
-	repetitions := slices.DeleteFunc(slices.Clone(mentions), func(p *assertion.Claim) bool { return !chat.ByAssistant(&p.Assertion) })
+	repetitions, err := paging.Keep(mentions, len(mentions), func(p *assertion.Claim) (bool, error) { return f.repeats(p, facts) })
+	if err != nil {
+		return nil, err
+	}
+
 	messages, err := f.wholeMessages(append(repetitions, origins...))
 	if err != nil {
 		return nil, err
@@ -106,6 +112,25 @@ func (f *forgetPlan) messagesStating(facts []*assertion.Claim) ([]*assertion.Cla
 		}
 	}
 	return passages, nil
+}
+
+// repeats reports whether a passage that has the value of one of some facts goes with it. A reply does. So does a message
+// in which the fact's speaker says it again, since a model draws nothing from what it knows, and there may be no model.
+func (f *forgetPlan) repeats(passage *assertion.Claim, facts []*assertion.Claim) (bool, error) {
+	if speaker := speakerOf(passage); speaker != prose.SpeakerPerson {
+		return speaker == prose.SpeakerAssistant, nil
+	}
+
+	at := slices.IndexFunc(facts, func(fact *assertion.Claim) bool {
+		sameSpeaker := personIn(passage) == extracted.Speaker(&fact.Assertion)
+		return sameSpeaker && strings.HasPrefix(fact.Subject, chat.ScopeOf(passage.Subject)) && recall.Restates(passage, fact)
+	})
+	if at < 0 {
+		return false, nil
+	}
+
+	another, err := f.statesAnotherFact(passage, facts[at])
+	return !another, err
 }
 
 // originsOf returns the passages that some facts were drawn from, and the hashes of the assistant's replies to them.

@@ -48,10 +48,11 @@ def test_an_erasure_takes_the_replies_and_names_other_mentions(
     with Memory(url, key=Key.generate(), scope=name, api_key=root) as memory:
         memory.remember("user", "city", "Graz", "form")
         memory.remember_text([("assistant", "You live in Graz.")])
-        note = memory.remember_text("The train ends in Graz.")
+        memory.remember_text([("user", "Graz is my city.")])
+        note = memory.remember_text([("user", "The train ends in Graz.")])
         with pytest.warns(TextRemainsWarning, match=note.id):
-            assert memory.forget("user", "city", erase=True) == 2
-        assert [each.text for each in memory.recall("Graz")] == ["The train ends in Graz."]
+            assert memory.forget("user", "city", erase=True) == 3
+        assert [each.text for each in memory.recall("Graz")] == ["user: The train ends in Graz."]
 
 
 @pytest.mark.parametrize("way_on", ["other_facts", "both"])
@@ -91,6 +92,7 @@ def test_an_erased_message_stays_out_of_a_window(secured: tuple[str, str], name:
         assert "4711" not in str(list(memory.client.claims(f"{name}/*", include="superseded")))
 
 
+@pytest.mark.filterwarnings("ignore::stemedb.forgetting.TextRemainsWarning")
 def test_a_request_to_forget_can_be_undone_or_erased(secured: tuple[str, str], name: str) -> None:
     url, root = secured
     fact = {"subject": "user", "predicate": "pin", "value": "7391"}
