@@ -11,11 +11,11 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
 )
 
-// Names in source_metadata. The SDKs' Memory and the MCP tools write metaAgent.
+// Names in source_metadata.
 const (
-	metaAgent       = "agent"
 	metaCorrectedBy = "corrected_by"
 	metaCorrects    = "corrects"
 )
@@ -44,7 +44,7 @@ func Remembered(claim *v1.Assertion) bool {
 
 // StoredByAgent reports whether the signer of a claim has stored it with an SDK's Memory or an MCP tool.
 func StoredByAgent(claim *v1.Assertion) bool {
-	return field(claim, metaAgent) == claim.Signatures[0].AgentID.Short()
+	return extracted.ByMemory(claim.Signed())
 }
 
 // CorrectedBy is the name that an Editor has given for itself in a correction, and "" for any other claim.
