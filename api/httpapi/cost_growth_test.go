@@ -168,7 +168,7 @@ func smallReads() map[string][]smallRead {
 		"POST /v1/texts/prepare":   {small(` {"messages":[{"text":"The deal is on."}],"source":"chat","agent_id":"{agent}"}`)},
 		"POST /v1/texts/extract":   {small(` {"passages":["{passage}"],"agent_id":"{agent}"}`).except("no key lists the predicates of a team, so it reads up to 100,000 of its claims", restricted)},
 		"POST /v1/correct/prepare": {small(` {"claims":[{"subject":"red/item/0003","predicate":"price","object":{"type":"Number","value":1},"confidence":1,"source_class":"Expert","source_hash":"1111111111111111111111111111111111111111111111111111111111111111","lifecycle":"Proposed","timestamp":1,"signatures":[]}],"agent_id":"{agent}"}`)},
-		"POST /v1/signers/check":   {small(` {"others":["{passage}"],"agent_id":"{agent}"}`)},
+		"POST /v1/signers/check":   {small(` {"others":["{passage}"],"agent_id":"{agent}"}`), everything(` {"all":true,"agent_id":"{agent}"}`, "it reads the newest 10,000 claims of the scope")},
 		"POST /v1/forget/prepare":  {small(` {"subject":"red/item/0003","predicate":"price","records":true,"agent_id":"{agent}"}`)},
 
 		"GET /v1/trust/{agent}":          {small("/v1/trust/{agent}")},
