@@ -55,7 +55,8 @@ type SignedOptions struct {
 	Refused              func(line int, err error)
 	// Confirm is called before anything is sent, if the file erases or removes something. Its error ends the import.
 	Confirm func(Removals) error
-	// Mirror says that the cluster is a copy of the file's database. It erases what the file has tombstones of.
+	// Mirror says that the cluster is a copy of the file's database. It erases what the file has tombstones of, and
+	// takes its schemas and decisions as they are.
 	Mirror bool
 	// KeepErased says that it is none. Nothing is erased, and a file of changes need not continue the last one.
 	KeepErased bool
@@ -103,7 +104,7 @@ func Signed(ctx context.Context, in io.Reader, to Cluster, o SignedOptions) (_ S
 	if err != nil {
 		return SignedSummary{}, err
 	}
-	if follows := file.since() > 0; !follows {
+	if !file.followsFile() {
 		if err := r.protect(ctx, verified); err != nil {
 			return SignedSummary{}, fmt.Errorf("nothing was stored: %w", err)
 		}

@@ -95,3 +95,17 @@ func TestAnUndoChangesNoLaterAmount(t *testing.T) {
 	_, err = importer.Undo(s.Context(), s.admin, *load.Import, keys, false)
 	s.refused(err, "read as 150 cm, and would then be read as 150 m")
 }
+
+func TestAJobGivesAFactThatChangedManyValuesInOneLoad(t *testing.T) {
+	s := newSite(t)
+	s.load(s.depths("wells", "4", "changes: true"))
+	s.load(s.depths("wells", "5", "changes: true"))
+
+	many := s.depths("wells", "5", "values: many")
+	s.load(many)
+	s.loadAgain(many)
+
+	got, err := s.admin.Answer(s.Context(), client.Query{Subject: "wells-1", Predicate: "depth"})
+	s.must(err)
+	s.equal("the answer", got.Answer.Text, "5")
+}

@@ -132,5 +132,5 @@ func SameDecision(d *v1.PastDecision, s *assertion.Settlement) bool {
 const alignSchemas = "give the predicate the same schema in both databases, or another name in one of them"
 
 func (r risk) refuse(subject string, v assertion.ObjectValue) error {
-	return fmt.Errorf("%w: in the file, %s by this cluster's schema; %s", ErrChangesValues, r.Refusal(subject, v).Detail, alignSchemas)
+	return fmt.Errorf("%w: in the file, %s by this cluster's schema; %s", ErrChangesValues, r.Harm(subject, v), alignSchemas)
 }

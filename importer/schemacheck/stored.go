@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
@@ -83,7 +84,7 @@ func checkClaims(ctx context.Context, node Node, req v1.SchemaCheckRequest) erro
 				return fmt.Errorf("read the claims on %q: %w", m.Name, err)
 			}
 			if claim.Predicate == m.Name && claim.LogIndex > req.ExceptUntil && harms(claim.Object) && !slices.Contains(req.ExceptSources, claim.SourceHash) {
-				refusal := m.Refusal(claim.Subject, claim.Object)
+				refusal := m.Refusal(claim.Subject, claim.Object, cli.PredicateCommand)
 				return fmt.Errorf("%w: %s; %s", ErrChangesValues, refusal.Detail, refusal.Fix)
 			}
 		}

@@ -134,8 +134,14 @@ func (m Move) AllowsMany() bool {
 	return m.Before.Values != assertion.ValuesMany && m.After.Values == assertion.ValuesMany
 }
 
-// Refusal explains why the move harms a value of a subject.
-func (m Move) Refusal(subject string, v assertion.ObjectValue) *assertion.Error {
+// Harm says what the move does to a value of a subject.
+func (m Move) Harm(subject string, v assertion.ObjectValue) string {
+	return fmt.Sprintf("%.80q of %.80q is stored as %.80s, which is read as %.80s, and would then be read as %.80s",
+		m.Name, subject, display.Value(v), readingOf(m.Before, v), readingOf(m.After, v))
+}
+
+// Refusal is Harm with advice. command is cli.PredicateCommand, whose package the Go SDK should not depend on.
+func (m Move) Refusal(subject string, v assertion.ObjectValue, command func(name, flags string) string) *assertion.Error {
 	field, clearing := "type", "type"
 	switch {
 	case m.Before.Unit != "" && m.Before.Unit != m.After.Unit:
@@ -150,11 +156,9 @@ func (m Move) Refusal(subject string, v assertion.ObjectValue) *assertion.Error 
 	if field == "unit" {
 		fix = fmt.Sprintf("keep the unit %s, to which values with a unit of their own convert", m.Before.Unit)
 	}
-	return &assertion.Error{Code: assertion.CodePredicateInvalid, Field: field,
-		Detail: fmt.Sprintf("%.80q of %.80q is stored as %.80s, which is read as %.80s, and would then be read as %.80s",
-			m.Name, subject, display.Value(v), readingOf(m.Before, v), readingOf(m.After, v)),
-		Fix: fmt.Sprintf("%s, or use a new predicate without an alias; if it was a mistake, first clear the %s of %.80q (stemectl names predicate set --%[2]s '')",
-			fix, clearing, m.Before.Name)}
+	return &assertion.Error{Code: assertion.CodePredicateInvalid, Field: field, Detail: m.Harm(subject, v),
+		Fix: fmt.Sprintf("%s, or use a new predicate without an alias; if it was a mistake, first clear the %s with: %s",
+			fix, clearing, command(m.Before.Name, "--"+clearing+" ''"))}
 }
 
 // readingOf says what a schema makes of a value, as in "1.25 kg".

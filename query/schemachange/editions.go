@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/internal/text/display"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/descriptions"
@@ -138,9 +139,12 @@ func (c checker) refuseMany(m descriptions.Move, old, later *assertion.Claim) er
 		return err
 	}
 
+	fix := "import the source's file again as an edition, which retracts the earlier values; if that finds nothing to change, give it a later --timestamp"
+	if m.Before.Changes {
+		fix = "first run: " + cli.PredicateCommand(m.Before.Name, "--changes=false") + "; then " + fix
+	}
 	return &fault.Error{Code: assertion.CodePredicateInvalid, Field: "values",
 		Detail: fmt.Sprintf("an edition of the source %.80q has replaced %s by %s for %.80q of %.80q, and with many values both would count",
 			cmp.Or(source, old.SourceHash.Short()), fault.Excerpt(display.Value(old.Object)), fault.Excerpt(display.Value(later.Object)), m.Name, old.Subject),
-		Fix: "first set only changes to false (--changes=false), and import the source's file again as an edition, which retracts the earlier values; " +
-			"if that finds nothing to change, give it a later --timestamp"}
+		Fix: fix}
 }

@@ -2,11 +2,13 @@ package schemachange
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/lens/descriptions"
 	"github.com/stemedb/stemedb/query"
 )
@@ -50,7 +52,7 @@ func (c checker) checkClaims(m descriptions.Move, harms func(assertion.ObjectVal
 	_, err := c.View.Walk(filter, math.MaxInt, func(claim *assertion.Claim) bool {
 		excepted := c.exceptSources[claim.SourceHash] || claim.Commit.Index <= c.exceptUntil
 		if !excepted && claim.Review != assertion.ReviewRejected && harms(claim.Object) {
-			refusal = m.Refusal(claim.Subject, claim.Object)
+			refusal = m.Refusal(claim.Subject, claim.Object, cli.PredicateCommand)
 		}
 		return refusal == nil && c.Step() == nil
 	})
@@ -78,10 +80,18 @@ func (c checker) checkDecisions(m descriptions.Move, harms func(assertion.Object
 
 			for _, decided := range s.Standing() {
 				if harms(decided.Value) {
-					return m.Refusal(s.Subject, decided.Value)
+					return refuseDecision(m, s.Subject, decided.Value)
 				}
 			}
 		}
 	}
 	return c.Step()
+}
+
+// refuseDecision is for a move that harms no claim, so that reopening the decision is a way on.
+func refuseDecision(m descriptions.Move, subject string, v assertion.ObjectValue) error {
+	refusal := m.Refusal(subject, v, cli.PredicateCommand)
+	refusal.Detail = "in a decision, " + refusal.Detail
+	refusal.Fix = fmt.Sprintf("decide it again after the change, and first run: stemectl answer reopen %s %s; or %s", cli.Quote(subject), cli.Quote(m.Name), refusal.Fix)
+	return refusal
 }

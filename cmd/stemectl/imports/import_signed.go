@@ -64,7 +64,7 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 		return err
 	}
 	if errors.Is(err, schemacheck.ErrChangesValues) {
-		return err
+		return fmt.Errorf("%w; or, if this cluster is only a copy of the export's database, add --mirror, which takes over its schemas, decisions and erasures", err)
 	}
 	if err != nil {
 		return fmt.Errorf("%w (importing again adds only what is missing)", err)

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"regexp"
 	"strconv"
 	"testing"
 
@@ -14,6 +15,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
+
+// dependsOnState finds the refusals of valid requests, which depend on the stored claims and schemas.
+var dependsOnState = regexp.MustCompile(`would then be read as|with many values both would count|does not fit the schema`)
 
 // HTTP is the kindtest.Driver of a node, to which it sends what a client would. The node itself slices and sweeps.
 type HTTP struct {
@@ -67,9 +71,7 @@ func (d *HTTP) request(method, path string, body any, header http.Header) bool {
 	answer, err := io.ReadAll(response.Body)
 	d.must(err)
 
-	// These two refusals depend on the stored claims and schemas.
-	changesAmount, misfit := bytes.Contains(answer, []byte("keep the unit")), bytes.Contains(answer, []byte("does not fit the schema"))
-	if response.StatusCode == http.StatusBadRequest && !changesAmount && !misfit || response.StatusCode == http.StatusTooManyRequests || response.StatusCode >= http.StatusInternalServerError {
+	if response.StatusCode == http.StatusBadRequest && !dependsOnState.Match(answer) || response.StatusCode == http.StatusTooManyRequests || response.StatusCode >= http.StatusInternalServerError {
 		d.T.Fatalf("%s %s: %s", path, text, answer)
 	}
 	if index, err := strconv.ParseUint(response.Header.Get(v1.HeaderIndex), 10, 64); err == nil {
