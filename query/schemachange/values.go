@@ -92,6 +92,6 @@ func (c checker) checkDecisions(m descriptions.Move, harms func(assertion.Object
 func refuseDecision(m descriptions.Move, subject string, v assertion.ObjectValue) error {
 	refusal := m.Refusal(subject, v, cli.PredicateCommand)
 	refusal.Detail = "in a decision, " + refusal.Detail
-	refusal.Fix = fmt.Sprintf("decide it again after the change, and first run: stemectl answer reopen %s %s; or %s", cli.Quote(subject), cli.Quote(m.Name), refusal.Fix)
+	refusal.Fix = fmt.Sprintf("decide it again after the change, and first run: stemectl answer reopen %s %s --reason 'a new schema'; or %s", cli.Quote(subject), cli.Quote(m.Name), refusal.Fix)
 	return refusal
 }
