@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/compare"
 	"github.com/stemedb/stemedb/importer/mapping"
 	"github.com/stemedb/stemedb/importer/table"
 )
@@ -21,7 +22,7 @@ const maxAliases = 1_000_000
 // AliasChanges is how the job's aliases differ from the stored ones.
 type AliasChanges struct {
 	Added []assertion.Alias `json:"added"`
-	// Removed are stored aliases that the job contradicts, or that it prunes.
+	// Removed are stored aliases that the job contradicts, or that it has made and no longer states.
 	Removed   []assertion.Alias `json:"removed"`
 	Unchanged int               `json:"unchanged"`
 	// Unlisted counts the other stored aliases of the job's canonical names. They stay, since
@@ -43,6 +44,7 @@ func (j *Job) readAliases(ctx context.Context, specs []aliasSpec) error {
 		case len(s.Alias) == 0 || s.Canonical == "":
 			err = errors.New(`give "alias" and "canonical"`)
 		case s.File != "":
+			j.hasAliasFile = true
 			if err = j.readAliasFile(ctx, s, into); err != nil {
 				err = fmt.Errorf("%s: %w", s.File, err)
 			}
@@ -183,6 +185,20 @@ func (l *load) compareAliases(ctx context.Context, stored []v1.Alias) (importer.
 	return joined, changes.leaveOutErased(ctx, l.node)
 }
 
+// checkAliasRemovals stops a load that would end more than half of the aliases that the job has made. Prune is consent
+// enough for entries that were deleted from the job file, as it is for sources, but not for a table that has shrunk.
+func (l *load) checkAliasRemovals() error {
+	left := l.report.Leftovers.Aliases
+	allowed := l.options.AllowRemovals || l.options.Prune && !l.hasAliasFile
+	if allowed || 2*len(left) <= l.ownedAliases {
+		return nil
+	}
+
+	return fmt.Errorf("%w: the job lacks %d of the %d aliases that it has made, which is more than half, such as %s; "+
+		"check that its aliases are complete, and add --%s if they are",
+		importer.ErrNoEdition, len(left), l.ownedAliases, importer.AliasText(&left[0]), compare.AllowRemovals)
+}
+
 // compare adds to changes how the table differs from the stored aliases of its predicate, which may be "".
 // It returns the names that are joined once the changes are made. The leftovers lose the aliases that the
 // job contradicts.
@@ -208,11 +224,7 @@ func (t aliasTable) compare(predicate string, stored []v1.Alias, changes *AliasC
 			changes.Removed = append(changes.Removed, removal)
 			delete(own, a.Alias)
 		case own[a.Alias]:
-			if left.Pruned {
-				changes.Removed = append(changes.Removed, removal)
-			} else {
-				joined.Join(a.Name, a.Canonical)
-			}
+			changes.Removed = append(changes.Removed, removal)
 		default:
 			joined.Join(a.Name, a.Canonical)
 			if canonicals[a.Canonical] {

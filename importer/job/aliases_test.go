@@ -7,6 +7,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/importer"
 )
 
 // aliasJob is a job with only aliases, which are given as in "NYC>New_York".
@@ -100,4 +101,58 @@ func TestFaultsOfAnAliasEntryAreNamed(t *testing.T) {
 		s.refused(err, want)
 	}
 	s.open("aliases: [{alias: x, canonical: y}, {alias: x, canonical: y}]")
+}
+
+func TestALoadEndsTheAliasesThatHaveLeftItsJob(t *testing.T) {
+	const stops = ""
+	for name, c := range map[string]struct {
+		left               string
+		inFile, prune, all bool
+		want               string
+	}{
+		"half":                          {left: "a b", inFile: true, want: "a>W b>W person>W"},
+		"over half":                     {left: "a", inFile: true, want: stops},
+		"over half, for new ones":       {left: "a v w x y", inFile: true, want: stops},
+		"over half, allowed":            {left: "a", inFile: true, all: true, want: "a>W person>W"},
+		"over half of a file, pruned":   {left: "a", inFile: true, prune: true, want: stops},
+		"over half of the entries":      {left: "a", want: stops},
+		"over half of them, and pruned": {left: "a", prune: true, want: "a>W person>W"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			jobWith := func(names string) string {
+				if !c.inFile {
+					return aliasJob(strings.ReplaceAll(names, " ", ">W ") + ">W")
+				}
+				s.write("same.csv", "name,well\n"+strings.ReplaceAll(names, " ", ",W\n")+",W\n")
+				return "aliases: [{file: same.csv, alias: name, canonical: well}]"
+			}
+			s.setAlias("person", "W")
+			s.load(jobWith("a b c d person"))
+
+			s.options.Prune, s.options.AllowRemovals = c.prune, c.all
+			if c.want == stops {
+				_, err := s.writingNothing(jobWith(c.left), false)
+				s.refused(err, "lacks 3 of the 4 aliases that it has made, which is more than half")
+				return
+			}
+
+			s.load(jobWith(c.left))
+			s.equal("the stored aliases", s.aliases(), strings.Fields(c.want))
+			s.loadAgain(jobWith(c.left))
+		})
+	}
+}
+
+func TestAnAliasThatAnUndoBringsBackIsTheJobsAgain(t *testing.T) {
+	s := newSite(t)
+	sources := "sources:\n" + s.source("survey", "W,41", "")
+	s.load(sources + aliasJob("a>W b>W"))
+	report := s.load(sources + aliasJob("a>W"))
+
+	s.done(importer.Undo(t.Context(), s.admin, *report.Import, nil, true))
+	s.equal("the aliases after the undo", s.aliases(), []string{"a>W", "b>W"})
+
+	s.load(sources + aliasJob("a>W"))
+	s.equal("the aliases after the next load", s.aliases(), []string{"a>W"})
 }

@@ -12,6 +12,7 @@
 //   - A load changes only the fields of a schema that the job names, and clears only those that it has set (predicates.go).
 //   - Its schemas change no claim from outside the job, and no decision (outside_claims.go).
 //   - A source that the job has loaded before and now lacks is pruned or kept by a mapping, or the load stops (owned.go).
+//   - An alias that the job has made and now lacks is removed. If over half of them would be, the load stops (aliases.go).
 //   - No output lies where the job reads (outputs.go).
 //   - Loading the same files again writes nothing.
 //   - Descriptions and aliases are stored before claims, and an original before its copies.
@@ -21,5 +22,5 @@
 // It fetches no URL and runs no command itself: its caller does (Options.Fetch).
 //
 // It never changes a source, a predicate or a name that the job does not mention, unless the job has made
-// it earlier and is told to prune (owned.go).
+// it earlier. For a source or a predicate, it must also be told to prune (owned.go).
 package job

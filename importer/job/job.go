@@ -42,14 +42,14 @@ type Options struct {
 	Fetch Fetch
 	// Reading, if set, hears how much of a source has been fetched or read. It is called from several goroutines.
 	Reading func(source, done string)
-	// Prune removes what the job has made earlier and no longer mentions.
+	// Prune removes the sources and descriptions that the job has made earlier and no longer mentions.
 	Prune bool
 	// Rematch matches the unchanged records anew, and TakeOver is as in compare.Options.
 	Rematch, TakeOver bool
 	// Recall leaves a file unread if the keyring remembers it. A dry run should not set it, since it explains each file before comparing it.
 	Recall bool
-	// Renumbered is as in rows.Options.
-	Renumbered bool
+	// AllowRemovals accepts that over half of the job's aliases go, and what rows.Options.Renumbered accepts.
+	AllowRemovals bool
 	// Matching, if set, is called before records are matched, and its result afterwards.
 	Matching func() (done func())
 	// Publishing, if set, hears how many records of a large load the cluster has published, and of how many.
@@ -80,6 +80,8 @@ type Job struct {
 	aliases    aliasTable
 	// valueAliases are those that hold for only one predicate, by its name.
 	valueAliases map[string]aliasTable
+	// hasAliasFile says that some of them come from a table, which may be cut short.
+	hasAliasFile bool
 	// matching is nil unless the job matches records.
 	matching *rows.Matching
 	// inputs are the paths of all that the job reads.

@@ -68,7 +68,10 @@ type load struct {
 	// owned are the sources that the job owns, and after the comparison those that it has left.
 	owned []v1.ImportSource
 	// pruned has what is left of the schemas that the job no longer mentions, without its fields.
-	pruned  []*assertion.Schema
+	pruned []*assertion.Schema
+	// ownedAliases counts the stored aliases that the job has made, apart from those of its matching.
+	ownedAliases int
+
 	run     Import
 	report  Report
 	lineage *lineage
@@ -169,7 +172,7 @@ func (l *load) compare(ctx context.Context) (err error) {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("source %s: %s", table.Name(s.Name), warning))
 		}
 	}
-	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkOverlaps(ctx), l.checkPreferred(ctx), l.checkRetracted(ctx)); err != nil {
+	if err := cmp.Or(l.findLeftSources(ctx), l.checkAliasRemovals(), l.findOtherRules(ctx), l.checkOverlaps(ctx), l.checkPreferred(ctx), l.checkRetracted(ctx)); err != nil {
 		return err
 	}
 	r.Changed = r.Changed || l.options.Prune && len(l.owned) > 0

@@ -39,7 +39,7 @@ func (l *load) match(ctx context.Context) (stored []v1.Alias, err error) {
 		defer o.Matching()()
 	}
 	if err := l.matching.Begin(ctx, rows.Options{Node: l.node, Transaction: l.transaction, Basis: &basis.ClusterLookup{Node: l.node, Adopt: o.Adopt, Descriptions: l.predicates},
-		TempDir: o.TempDir, TakeOver: o.TakeOver, Anew: o.Rematch, Renumbered: o.Renumbered}); err != nil {
+		TempDir: o.TempDir, TakeOver: o.TakeOver, Anew: o.Rematch, Renumbered: o.AllowRemovals}); err != nil {
 		return nil, err
 	}
 	if stored, err = importer.ReadAliases(ctx, l.node); err != nil {
@@ -90,7 +90,7 @@ func (l *load) equalNames(ctx context.Context, stored []v1.Alias) (rows.EqualNam
 		if predicate != "" {
 			wanted = l.valueAliases[predicate]
 		}
-		left := Leftovers{Aliases: slices.Clone(l.report.Leftovers.Aliases), Pruned: l.options.Prune}
+		left := Leftovers{Aliases: slices.Clone(l.report.Leftovers.Aliases)}
 		names[predicate] = wanted.compare(predicate, aliases, new(AliasChanges), &left)
 	}
 	return names, nil

@@ -34,7 +34,7 @@ type Leftovers struct {
 	Sources      []string          `json:"sources"`
 	Aliases      []assertion.Alias `json:"aliases"`
 	Descriptions []string          `json:"descriptions"`
-	// Pruned says that the load removes them. Otherwise they stay, and there are no sources among them.
+	// Pruned says that the load removes them all. Otherwise it removes only the aliases, and there are no sources among them.
 	Pruned bool `json:"pruned"`
 }
 
@@ -82,16 +82,11 @@ func (l *load) readOwned(ctx context.Context) (err error) {
 		if err != nil {
 			return fmt.Errorf("read what the job has made earlier: %w", err)
 		}
-		switch a, d := record.Alias, record.Description; {
+		switch a, d := cmp.Or(record.Alias, record.ValueAlias), record.Description; {
 		case record.Source != nil:
 			l.transaction.Owned[record.Source.SourceHash], l.owned = true, append(l.owned, *record.Source)
-		case record.ValueAlias != nil:
-			a = record.ValueAlias
-			if !a.Removed && l.valueAliases[a.Predicate][a.Name] == "" {
-				left.Aliases = append(left.Aliases, *a)
-			}
-		case a != nil && !a.Removed && l.aliases[a.Name] == "" && (l.matching == nil || !rows.Owns(a)):
-			left.Aliases = append(left.Aliases, *a)
+		case a != nil:
+			l.noteOwnedAlias(a)
 		case d != nil && !d.Removed && l.fields[d.Name] == nil:
 			if err := l.noteLeftSchema(ctx, d.Name, record.JobFields); err != nil {
 				return err
@@ -146,6 +141,21 @@ func (j *Job) ownFields(ctx context.Context, node *client.Client) (map[string][]
 		}
 	}
 	return own, nil
+}
+
+func (l *load) noteOwnedAlias(a *assertion.Alias) {
+	if a.Removed || a.Predicate == "" && l.matching != nil && rows.Owns(a) {
+		return
+	}
+	l.ownedAliases++
+
+	stated := l.aliases
+	if a.Predicate != "" {
+		stated = l.valueAliases[a.Predicate]
+	}
+	if stated[a.Name] == "" {
+		l.report.Leftovers.Aliases = append(l.report.Leftovers.Aliases, *a)
+	}
 }
 
 // findLeftSources keeps those of the job's sources that none of its files has, and that still state something.

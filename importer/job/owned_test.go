@@ -38,12 +38,13 @@ func TestWhatAJobNoLongerMentionsIsPruned(t *testing.T) {
 	s.equal("the leftovers afterwards", s.loadAgain(smaller).Leftovers, job.Leftovers{Pruned: true})
 }
 
-func TestALoadThatDoesNotPruneKeepsItsAliasesAndDescriptions(t *testing.T) {
+func TestALoadThatDoesNotPruneKeepsOnlyItsDescriptions(t *testing.T) {
 	s := newSite(t)
 	s.load("predicates: {depth: {}, flow: {}}\n" + aliasJob("a>W-1 b>W-1"))
-	report := s.loadAgain("predicates: {depth: {}}\n" + aliasJob("a>W-1"))
+	report := s.load("predicates: {depth: {}}\n" + aliasJob("a>W-1"))
 	s.equal("the leftovers", report.Leftovers, job.Leftovers{Aliases: []assertion.Alias{{Name: "b", Canonical: "W-1"}}, Descriptions: []string{"flow"}})
-	s.equal("the stored aliases", s.aliases(), []string{"a>W-1", "b>W-1"})
+	s.equal("the stored aliases", s.aliases(), []string{"a>W-1"})
+	s.equal("whether flow is described", s.description("flow") != nil, true)
 }
 
 func TestANameAloneIsEnoughToPrune(t *testing.T) {
@@ -76,6 +77,7 @@ func TestAJobIsKnownByItsKeyringAndItsNameOrElseItsPath(t *testing.T) {
 	s := newSite(t)
 	s.load("name: wells\n" + aliasJob("a>named"))
 	s.load(aliasJob("b>unnamed"))
+	s.options.AllowRemovals = true
 	owns := func(header string) []string {
 		t.Helper()
 		return arrows(s.dryRun(header + "predicates: {depth: {}}").Leftovers.Aliases)

@@ -104,5 +104,6 @@ func TestAReviewerLoadsDescriptionsAndAliasesAllAtOnce(t *testing.T) {
 	s.equal("the id for an undo, which such a key cannot record", report.Import == nil, true)
 	s.equal("the descriptions that were left to store", len(report.Predicates), 1)
 	s.equal("the stored aliases", s.aliases(), []string{"Old Well>W-1"})
+	s.options.AllowRemovals = true
 	s.equal("what the job owns", s.load(sources).Leftovers.Count(), 2)
 }

@@ -142,7 +142,7 @@ func (f *importFlags) declareGuards(flags *pflag.FlagSet) {
 func (f *importFlags) declareEdition(flags *pflag.FlagSet) {
 	f.consents = map[compare.Consent]*bool{}
 	allow := func(c compare.Consent, usage string) { f.consents[c] = flags.Bool(string(c), false, usage) }
-	allow(compare.AllowRemovals, "accept an edition that removes more than half of a source or a whole field, or renumbers records that a job matches")
+	allow(compare.AllowRemovals, "accept an edition that removes more than half of a source or of a job's aliases, or a whole field, or renumbers records that a job matches")
 	allow(compare.AllowEarlier, "accept an edition whose timestamp is before that of the current one")
 	allow(compare.AllowCutOff, "accept a file whose last line lacks both its line end and some cells")
 	flags.BoolVar(&f.editionOptions.TakeOver, "take-over", false, "as an administrator, replace the claims of the signing key that imported a source before")

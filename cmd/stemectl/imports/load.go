@@ -33,6 +33,7 @@ func LoadCommand(a *shell.App) *cobra.Command {
 		Use: "load FILE", Short: "Load the sources, schemas and aliases of a job file",
 		Long: `Bring the sources, predicates and aliases that a YAML file names to the state that it describes.
 Each source's file is imported as an edition: what differs is stored, and what is gone is retracted.
+An alias that the job has made and no longer states is removed.
 The whole load takes effect at once or not at all, and loading the same files again changes
 nothing. A job needs an API key with the roles write and reviewer, which is checked before
 anything is stored.
@@ -77,14 +78,14 @@ are columns.`,
 				o.Files[name] = path
 			}
 			f.readConsents()
-			o.Renumbered = slices.Contains(f.editionOptions.Consents, compare.AllowRemovals)
+			o.AllowRemovals = slices.Contains(f.editionOptions.Consents, compare.AllowRemovals)
 			return f.load(a, cmd, args[0], o, allowCommands)
 		},
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and store nothing")
 	flags.BoolVar(&f.yes, "yes", false, "accepted as in import; load asks nothing")
-	flags.BoolVar(&prune, "prune", false, "remove the sources, aliases and schemas that this job made and no longer mentions")
+	flags.BoolVar(&prune, "prune", false, "remove the sources and schemas that this job made and no longer mentions")
 	flags.BoolVar(&rematch, "rematch", false, "repeat entity resolution for all records, even unchanged ones; reviewers' answers still hold")
 	flags.BoolVar(&allowCommands, "allow-commands", false, "run the commands that the job names as sources, with your rights")
 	flags.StringVar(&dir, "dir", "", "folder where the job's paths start (default: that of FILE)")
@@ -244,7 +245,7 @@ func printAliasWarnings(w io.Writer, aliases *job.AliasChanges) {
 	}
 }
 
-// printLeftovers names what the job has made earlier and no longer mentions. Pruned aliases and descriptions
+// printLeftovers names what the job has made earlier and no longer mentions. Aliases and pruned descriptions
 // are among the changes.
 func printLeftovers(w io.Writer, left *job.Leftovers) {
 	if left.Pruned {
@@ -253,14 +254,11 @@ func printLeftovers(w io.Writer, left *job.Leftovers) {
 		}
 		return
 	}
-	if left.Count() > 0 {
+	if len(left.Descriptions) > 0 {
 		shell.Row(w, "the job made these earlier and no longer mentions them; they stay until you add --prune:")
 	}
 	for _, name := range left.Descriptions {
 		shell.Row(w, "  description of "+table.Name(name))
-	}
-	for _, alias := range left.Aliases {
-		shell.Row(w, "  alias "+importer.AliasText(&alias))
 	}
 }
 
