@@ -232,6 +232,9 @@ func FormatOf(e Entry) uint16 {
 		}
 		return 3
 	case *Settlement:
+		if e.ValidUntil != 0 {
+			return decisionEndFormat
+		}
 		if e.State() != nil {
 			return DecisionStateFormat
 		}

@@ -9,7 +9,7 @@ import (
 // maxEvidence bounds the claims that a settlement names.
 const maxEvidence = 32
 
-// The numbers of fields in the record of a settlement.
+// The numbers of fields in the record of a settlement. One that has an end has one more.
 const settlementFields, itemizedFields = 6, 9
 
 // Settlement is an administrator's decision on a question. Answers show it first, but it changes
@@ -26,6 +26,9 @@ type Settlement struct {
 	Denied bool `json:"denied,omitempty"`
 	// Also are the further values that the decision accepts or denies.
 	Also []DecidedValue `json:"also,omitempty"`
+	// ValidUntil is when the decision ends, in Unix seconds. From then on the question is as if it had been reopened.
+	// A request may also give a year, a month, a date or an RFC 3339 time, as for a claim.
+	ValidUntil uint64 `json:"valid_until,omitempty"`
 	// Basis is what the node adds. Leave it out of a request.
 	Basis *DecisionBasis `json:"basis,omitempty"`
 	// Reason is an explanation for people: UTF-8 in NFC without NUL, at most MaxReasonBytes bytes.
@@ -76,6 +79,7 @@ func (s *Settlement) questionFields() []jsonField {
 		}},
 		{"denied", false, readBool(&s.Denied)},
 		{"also", false, readList(&s.Also, readDecided)},
+		{MetaValidUntil, false, s.readEnd},
 		{"basis", false, s.readBasis},
 		{"evidence", false, readHashes(&s.Evidence)},
 	}
@@ -121,7 +125,7 @@ func (s *Settlement) Normalize() (err error) {
 // Validate checks a normalised settlement against the rules of its fields. Question and value
 // have the codes of claims, the rest invalid_field.
 func (s *Settlement) Validate() error {
-	if err := cmp.Or(s.asClaim(s.Value).Validate(), s.validateValues()); err != nil {
+	if err := cmp.Or(s.asClaim(s.Value).Validate(), s.validateValues(), s.validateEnd()); err != nil {
 		return err
 	}
 	fault := func(field, detail, fix string) error {
@@ -145,11 +149,14 @@ func (s *Settlement) Validate() error {
 
 // MarshalBinary returns the record, [subject, predicate, canonical value or null,
 // reason, evidence, by]. An itemized decision continues with denied, also, and the basis or null.
-// The error is always nil.
+// The end comes last, if there is one. The error is always nil.
 func (s *Settlement) MarshalBinary() ([]byte, error) {
 	fields := settlementFields
 	if s.Itemized() {
 		fields = itemizedFields
+	}
+	if s.ValidUntil != 0 {
+		fields++
 	}
 	b := appendArray(beginRecord(128+len(s.Subject)+len(s.Predicate)+len(s.Reason)+len(s.By)+34*len(s.Evidence)), fields)
 	b = appendText(appendText(b, s.Subject), s.Predicate)
@@ -162,6 +169,9 @@ func (s *Settlement) MarshalBinary() ([]byte, error) {
 	if s.Itemized() {
 		b = s.appendItems(b)
 	}
+	if s.ValidUntil != 0 {
+		b = appendUint(b, s.ValidUntil)
+	}
 	return b, nil
 }
 
@@ -173,17 +183,25 @@ func (s *Settlement) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	fields := r.array(settlementFields, itemizedFields)
+	fields := r.array(settlementFields, itemizedFields+1)
 	decoded.Subject, decoded.Predicate = r.text(), r.text()
 	if !r.null() {
 		value := r.object()
 		decoded.Value = &value
 	}
 	decoded.Reason, decoded.Evidence, decoded.By = r.text(), r.evidence(), r.text()
-	if fields == itemizedFields {
+	if fields >= itemizedFields {
 		decoded.readItems(r)
-	} else if fields != settlementFields {
-		r.fail("a settlement has 6 or 9 fields")
+	}
+	switch fields {
+	case settlementFields, itemizedFields:
+	case settlementFields + 1, itemizedFields + 1:
+		decoded.ValidUntil = r.uint()
+		if decoded.ValidUntil == 0 || decoded.Value == nil {
+			r.fail("the end of a decision is written although it has none")
+		}
+	default:
+		r.fail("a settlement has 6, 7, 9 or 10 fields")
 	}
 	if err := r.done(); err != nil {
 		return err

@@ -134,7 +134,7 @@ func (s *Settlement) drop(value ObjectValue) {
 	}
 	s.SetValues(named)
 	if len(named) == 0 {
-		basis = nil
+		basis, s.ValidUntil = nil, 0
 	}
 	s.Basis = basis
 }

@@ -40,6 +40,8 @@ type ConditionalSettlement struct {
 	Denied bool `json:"denied,omitempty"`
 	// Also are the further values that the decision accepts or denies.
 	Also []DecidedValue `json:"also,omitempty"`
+	// ValidUntil is when the decision ends, in Unix seconds or in the forms of a claim.
+	ValidUntil uint64 `json:"valid_until,omitempty"`
 	// Basis is what the node adds. Leave it out of a request.
 	Basis *DecisionBasis `json:"basis,omitempty"`
 	// Evidence are the claims that the decision rests on.
@@ -52,14 +54,16 @@ type ConditionalSettlement struct {
 // If returns the decision with the condition that the last one on its question has a log index. 0 means none.
 func (s *Settlement) If(lastDecision uint64) *Settlements {
 	return &Settlements{Reason: s.Reason, By: s.By, Decisions: []ConditionalSettlement{
-		{Subject: s.Subject, Predicate: s.Predicate, Value: s.Value, Denied: s.Denied, Also: s.Also, Basis: s.Basis, Evidence: s.Evidence, LastDecision: lastDecision},
+		{Subject: s.Subject, Predicate: s.Predicate, Value: s.Value, Denied: s.Denied, Also: s.Also, ValidUntil: s.ValidUntil,
+			Basis: s.Basis, Evidence: s.Evidence, LastDecision: lastDecision},
 	}}
 }
 
 // Settlement is what is stored for one of the decisions.
 func (s *Settlements) Settlement(i int) *Settlement {
 	d := &s.Decisions[i]
-	return &Settlement{Subject: d.Subject, Predicate: d.Predicate, Value: d.Value, Denied: d.Denied, Also: d.Also, Basis: d.Basis, Evidence: d.Evidence, Reason: s.Reason, By: s.By}
+	return &Settlement{Subject: d.Subject, Predicate: d.Predicate, Value: d.Value, Denied: d.Denied, Also: d.Also, ValidUntil: d.ValidUntil,
+		Basis: d.Basis, Evidence: d.Evidence, Reason: s.Reason, By: s.By}
 }
 
 // DecodeSettleJSON reads a request for one decision, as strictly as DecodeSettlementJSON. The result

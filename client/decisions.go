@@ -5,12 +5,14 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
 
 // Settle stores a decision on a question, or reopens the question if the settlement has no value.
+// With ValidUntil, the question is open again from then on.
 func (c *Client) Settle(ctx context.Context, s *assertion.Settlement) (*v1.AssertResponse, error) {
 	return c.store(ctx, reviewing(ctx, http.MethodPost, "/v1/decisions"), s)
 }
@@ -47,6 +49,8 @@ type HistoryQuery struct {
 	By string
 	// Since and Until bound when they were stored: Unix seconds, RFC 3339, or a date.
 	Since, Until string
+	// EndsBefore, in the same forms, selects the decisions that have an end and no longer hold then.
+	EndsBefore string
 	// LogIndex, unless it is 0, selects those of one log entry.
 	LogIndex uint64
 	// Grouped lists only one of the decisions that were made together.
@@ -56,7 +60,7 @@ type HistoryQuery struct {
 // DecisionHistory returns one page of the decisions and reopenings, newest first.
 func (c *Client) DecisionHistory(ctx context.Context, q HistoryQuery) (*v1.DecisionHistoryResponse, error) {
 	v := c.values(q.Query)
-	for name, value := range map[string]string{"by": q.By, "since": q.Since, "until": q.Until} {
+	for name, value := range map[string]string{"by": q.By, "since": q.Since, "until": q.Until, "ends_before": q.EndsBefore} {
 		if value != "" {
 			v.Set(name, value)
 		}
@@ -81,6 +85,12 @@ func (c *Client) Decisions(ctx context.Context, after assertion.Question, limit 
 func (c *Client) DecisionsPage(ctx context.Context, after assertion.Question, limit int) (page *v1.DecisionsResponse, more bool, err error) {
 	// The empty cursor asks for a bounded page.
 	page, err = c.decisions(ctx, url.Values{"cursor": {""}}, after, limit)
+	return page, err == nil && page.NextCursor != "", err
+}
+
+// DecisionsEnding is DecisionsPage for the decisions that hold now, but no longer at a time in Unix seconds.
+func (c *Client) DecisionsEnding(ctx context.Context, before uint64, after assertion.Question, limit int) (page *v1.DecisionsResponse, more bool, err error) {
+	page, err = c.decisions(ctx, url.Values{"cursor": {""}, "ends_before": {time.Unix(int64(before), 0).UTC().Format(time.RFC3339)}}, after, limit)
 	return page, err == nil && page.NextCursor != "", err
 }
 

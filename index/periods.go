@@ -13,18 +13,19 @@ import (
 )
 
 // No key leads to the periods of hidden claims, or from a time to the periods that begin or end then. So the first reader
-// who asks looks into the stored form of every claim, and later ones only into those that have come since.
+// who asks looks into the stored form of every claim, and later ones only into those that have come since. The ends of
+// decisions are found in the same way, among the other entries.
 
 // keysPerVisit is how many claims WalkPeriods may pass over for each one that it may visit.
 const keysPerVisit = 100
 
-// periodBoundary is the start or the end of a claim's period.
+// periodBoundary is the start or the end of a claim's period, or the end of a decision.
 type periodBoundary struct {
-	claim seq
-	at    uint64
+	record seq
+	at     uint64
 }
 
-// periodList has the boundaries of the claims up to a sequence, in log order. It only grows, so it may name claims that
+// periodList has the boundaries of the records up to a sequence, in log order. It only grows, so it may name records that
 // were erased or have expired.
 type periodList struct {
 	mu         sync.Mutex
@@ -45,26 +46,26 @@ func (v *View) WalkPeriods(from, to uint64, hidden bool, after assertion.Positio
 		}
 	}
 
-	boundaries, last, complete, err := v.listPeriods(keysPerVisit * limit)
+	boundaries, last, complete, err := v.listPeriods(&v.db.periods, spaceClaim, keysPerVisit*limit)
 	if err != nil {
 		return nil, later, err
 	}
 
 	done := newSeq(after)
-	first := sort.Search(len(boundaries), func(i int) bool { return bytes.Compare(boundaries[i].claim[:], done[:]) > 0 })
+	first := sort.Search(len(boundaries), func(i int) bool { return bytes.Compare(boundaries[i].record[:], done[:]) > 0 })
 	for _, b := range boundaries[first:] {
 		if b.at > to {
 			later = min(later, b.at)
 		}
-		if b.at <= from || b.at > to || b.claim == done {
+		if b.at <= from || b.at > to || b.record == done {
 			continue
 		}
 		if limit == 0 {
 			return new(done.position()), later, nil
 		}
 
-		done, limit = b.claim, limit-1
-		if err := v.visitIfKnown(b.claim, visit); err != nil {
+		done, limit = b.record, limit-1
+		if err := v.visitIfKnown(b.record, visit); err != nil {
 			return nil, later, err
 		}
 	}
@@ -78,6 +79,40 @@ func (v *View) WalkPeriods(from, to uint64, hidden bool, after assertion.Positio
 	return new(done.position()), later, nil
 }
 
+// WalkDecisionEnds visits the questions of the decisions that the view knows, and that end after from and up to to. They
+// may have been replaced before that. later is the first end after to, or the highest number.
+func (v *View) WalkDecisionEnds(from, to uint64, visit func(assertion.Question) error) (later uint64, _ error) {
+	later = math.MaxUint64
+	if v.db.used.lacks(aboutSettlement) {
+		return later, nil
+	}
+
+	ends, _, _, err := v.listPeriods(&v.db.decisionEnds, spaceEntry, math.MaxInt)
+	if err != nil {
+		return later, err
+	}
+
+	for _, end := range ends {
+		if end.at > to {
+			later = min(later, end.at)
+		}
+		if end.at <= from || end.at > to {
+			continue
+		}
+
+		e, err := v.db.entryUnlessErased(v.snapshot, end.record)
+		if err != nil {
+			return later, err
+		}
+		if s, ok := e.Entry.(*assertion.Settlement); ok && v.inEffect(e) {
+			if err := visit(assertion.Question{Subject: s.Subject, Predicate: s.Predicate}); err != nil {
+				return later, err
+			}
+		}
+	}
+	return later, nil
+}
+
 // hasQualified reports whether any visible claim has a period or a denial.
 func (v *View) hasQualified() (found bool, _ error) {
 	err := v.db.walkGroups(v.snapshot, supportKey(supportQualified), 0, func(_, _ []byte) (bool, error) {
@@ -87,13 +122,12 @@ func (v *View) hasQualified() (found bool, _ error) {
 	return found, err
 }
 
-// listPeriods looks at up to most further claims, and returns the list. It reports whether that covers the view.
-func (v *View) listPeriods(most int) (_ []periodBoundary, last seq, complete bool, err error) {
-	l := &v.db.periods
+// listPeriods looks at up to most further records of a list's space, and returns the list. It reports whether that covers the view.
+func (v *View) listPeriods(l *periodList, space byte, most int) (_ []periodBoundary, last seq, complete bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	it, err := v.iteratorAfter(spaceClaim, l.last)
+	it, err := v.iteratorAfter(space, l.last)
 	if err != nil {
 		return nil, last, false, err
 	}
@@ -108,29 +142,45 @@ func (v *View) listPeriods(most int) (_ []periodBoundary, last seq, complete boo
 	return l.boundaries, l.last, !it.Valid(), nil
 }
 
-// add takes the claim that an iterator stands at.
+// add takes the record that an iterator stands at.
 func (l *periodList) add(it *pebble.Iterator) error {
 	s, _, err := committedAt(it)
 	if err != nil {
 		return err
 	}
 
-	if assertion.MayHavePeriod(it.Value()) {
-		stored, err := decodeStored(s, it.Value())
-		if err != nil {
-			return err
-		}
+	period, err := storedPeriod(it.Key()[0], s, it.Value())
+	if err != nil {
+		return err
+	}
 
-		period := stored.claim.Qualifiers()
-		for _, at := range []*int64{period.From, period.Until} {
-			if at != nil && *at > 0 {
-				l.boundaries = append(l.boundaries, periodBoundary{s, uint64(*at)})
-			}
+	for _, at := range []*int64{period.From, period.Until} {
+		if at != nil && *at > 0 {
+			l.boundaries = append(l.boundaries, periodBoundary{s, uint64(*at)})
 		}
 	}
 
 	l.last = s
 	return nil
+}
+
+// storedPeriod returns the period of a claim or a decision, and none for any other record.
+func storedPeriod(space byte, s seq, raw []byte) (none assertion.Qualifiers, _ error) {
+	switch {
+	case space == spaceClaim && assertion.MayHavePeriod(raw):
+		stored, err := decodeStored(s, raw)
+		if err != nil {
+			return none, err
+		}
+		return stored.claim.Qualifiers(), nil
+	case space == spaceEntry && kindOf(raw) == assertion.KindSettlement:
+		e, err := decodeEntry(s, raw)
+		if err != nil {
+			return none, err
+		}
+		return e.Entry.(*assertion.Settlement).Period(), nil
+	}
+	return none, nil
 }
 
 // visitIfKnown visits the claim at a sequence, unless the view has none there.

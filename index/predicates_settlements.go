@@ -71,7 +71,8 @@ func (b *Batch) describedSince(p *assertion.Schema, index uint64) (bool, error) 
 	return last >= index, err
 }
 
-// Settlement returns what was decided on a question, nil if it is open.
+// Settlement returns what was decided on a question, nil if it is open. The decision may have ended, which only
+// a reader can tell, by the time of its answer.
 func (v *View) Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error) {
 	if v.db.used.lacks(aboutSettlement) {
 		return nil, nil

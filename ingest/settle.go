@@ -1,11 +1,14 @@
 package ingest
 
 import (
+	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -17,6 +20,9 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 		var settled []assertion.Question
 		err := w.config.Engine.With(w.waitContext(), query.Options{Scope: w.scope(), At: w.config.Now()}, func(r query.Reader) (err error) {
 			if !w.Verbatim {
+				if err := checkEnd(r, asked); err != nil {
+					return err
+				}
 				if decision, adds, last, err = r.WithBasis(*asked); err != nil {
 					return err
 				}
@@ -52,6 +58,35 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 	}
 }
 
+// checkEnd refuses an end that a new decision cannot have. An undo and a restore store a decision as it was.
+func checkEnd(r query.Reader, s *assertion.Settlement) error {
+	if s.ValidUntil == 0 {
+		return nil
+	}
+
+	refuse := func(why, fix string) error {
+		detail := fmt.Sprintf("the decision on %q of %q %s", fault.Excerpt(s.Predicate), fault.Excerpt(s.Subject), why)
+		return &fault.Error{Code: assertion.CodeInvalidField, Field: assertion.MetaValidUntil, Detail: detail, Fix: fix}
+	}
+	if s.EndedBy(r.At) {
+		return refuse("would end at "+unixtime.BoundText(s.ValidUntil)+", which has passed", "give a later time; a year, a month or a date means its beginning in UTC")
+	}
+	if assertion.IsMatching(s.Predicate) { // only a load joins or parts records, so the end would not
+		return refuse("is about matched records, and such a decision cannot end", "leave the end out")
+	}
+
+	_, described, err := r.PredicateNames(s.Predicate)
+	if err != nil {
+		return err
+	}
+
+	accepted := slices.DeleteFunc(s.Named(), func(v assertion.DecidedValue) bool { return v.Denied })
+	if len(accepted) > 1 || assertion.ManyValued(s.Predicate, described) {
+		return refuse("is about a list, and such a decision cannot end", "leave the end out, or store the value as a claim with a period")
+	}
+	return nil
+}
+
 // isRetry reports whether a decision is a retry of the standing one. Rivals that came in between do
 // not make it a new one, since its author has not seen them.
 func isRetry(decision assertion.Settlement, held *assertion.Settlement) bool {
@@ -83,6 +118,9 @@ func (w *write) addBases(s *assertion.Settlements) error {
 	return w.config.Engine.With(w.waitContext(), query.Options{Scope: w.scope(), At: w.config.Now()}, func(r query.Reader) error {
 		listed := 0
 		for i := range s.Decisions {
+			if err := checkEnd(r, s.Settlement(i)); err != nil {
+				return err
+			}
 			decision, _, _, err := r.WithBasis(*s.Settlement(i))
 			if err != nil {
 				return err

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/text/series"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -59,6 +60,7 @@ func describeDecision(d *v1.PastDecision) string {
 	if d.Value != nil {
 		what = fmt.Sprintf("settled on %q", fault.Excerpt(series.Decided(d.Values(), assertion.ObjectValue.String)))
 	}
+	what += unixtime.Until(d.ValidUntil)
 	if who := v1.Attribution(d.By, d.Authority); who != "" {
 		what += " " + who
 	}

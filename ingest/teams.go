@@ -20,7 +20,7 @@ func (w *write) readInScope(read func(query.Reader) error) error {
 	if auth.Scope(w.Key) == "" {
 		return nil
 	}
-	return w.config.Engine.With(w.waitContext(), query.Options{Scope: w.Key.SubjectPrefix}, read)
+	return w.config.Engine.With(w.waitContext(), query.Options{Scope: w.Key.SubjectPrefix, At: w.config.Now()}, read)
 }
 
 // keepStepsInScope makes the steps of a restricted key those of its team. It refuses those that list claims

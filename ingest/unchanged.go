@@ -132,7 +132,7 @@ func (w *write) repeats(d *assertion.Settlement, last *v1.PastDecision) bool {
 }
 
 func sameDecision(d *assertion.Settlement, last *v1.PastDecision) bool {
-	return last != nil && last.Reason == d.Reason && last.By == d.By && slices.Equal(last.Values(), d.Named())
+	return last != nil && last.Reason == d.Reason && last.By == d.By && last.ValidUntil == d.ValidUntil && slices.Equal(last.Values(), d.Named())
 }
 
 // storedBefore is the answer to the repeat of the decision in a log entry.

@@ -21,6 +21,8 @@ type DecisionHistoryRequest struct {
 	By string
 	// Since and Until bound the time, and LogIndex names one log entry. 0 is no bound.
 	Since, Until, LogIndex uint64
+	// EndsBefore is as in DecisionsRequest, but also selects decisions that have ended or were replaced.
+	EndsBefore *uint64
 	// Grouped lists only one of the decisions that were made together.
 	Grouped bool
 	// Before is where the page begins, or the zero position for the first page.
@@ -80,7 +82,7 @@ func (r Reader) DecisionHistory(req DecisionHistoryRequest) (*v1.DecisionHistory
 
 func (req *DecisionHistoryRequest) selects(s settlement) bool {
 	by := strings.ToLower(req.By)
-	return (req.Until == 0 || s.Commit.At <= req.Until) &&
+	return (req.Until == 0 || s.Commit.At <= req.Until) && (req.EndsBefore == nil || s.Entry.EndedBy(*req.EndsBefore)) &&
 		(strings.Contains(strings.ToLower(s.Entry.By), by) || strings.Contains(strings.ToLower(s.Authority), by))
 }
 
@@ -104,7 +106,7 @@ func (r Reader) decidedQuestions(f assertion.Filter) (prefixes []string, wanted 
 func pastDecision(s settlement) *v1.PastDecision {
 	e := s.Entry
 	return &v1.PastDecision{Subject: e.Subject, Predicate: e.Predicate, Value: e.Value, Denied: e.Denied, Also: e.Also, Erased: e.Reason == assertion.ErasedText,
-		Reason: e.Reason, By: e.By, Authority: s.Authority, Evidence: e.Evidence, At: s.Commit.At, LogIndex: s.Commit.Index}
+		Reason: e.Reason, By: e.By, Authority: s.Authority, Evidence: e.Evidence, At: s.Commit.At, ValidUntil: e.ValidUntil, LogIndex: s.Commit.Index}
 }
 
 // madeTogether reports whether one author stored two decisions in one log entry for one reason.
@@ -222,7 +224,7 @@ func (r Reader) UndoDecisions(q assertion.Question, logIndex uint64) (undoing []
 		}
 		if i := slices.IndexFunc(earlier, func(s assertion.Recorded[*assertion.Settlement]) bool { return s.Entry.Value != nil }); i >= 0 {
 			s := earlier[i].Entry
-			d.Value, d.Denied, d.Also, d.Basis, d.Evidence = s.Value, s.Denied, s.Also, s.Basis, s.Evidence
+			d.Value, d.Denied, d.Also, d.ValidUntil, d.Basis, d.Evidence = s.Value, s.Denied, s.Also, s.ValidUntil, s.Basis, s.Evidence
 			if len(group) == 1 {
 				earlierReason = s.Reason
 			}

@@ -50,6 +50,7 @@ func (r Reader) noteRegrouping(a Ask, q *QuestionInput, names []string, values [
 		return nil
 	}
 	decisions, err := r.Settlements(keys, a.Filter.Predicate, q.Rules.Description, Until(a.Filter.AsOf))
+	decisions = r.inForce(decisions)
 	for i := 0; i < len(values) && err == nil; i++ {
 		v, ruling := values[i], &q.Rules.Decision.Detail.Rulings[i]
 		ruling.Regrouped = slices.ContainsFunc(decisions, func(other settlement) bool {

@@ -21,16 +21,16 @@ type decidedValue struct {
 func (v decidedValue) position() int { return slices.Index(v.by.Entry.Named(), v.DecidedValue) }
 
 // decision returns the newest decision under any name of a question with the values that stand, or
-// nil if it is open. With as_of it is the one that was in force then, by the time at which it was stored.
+// nil if it is open or that decision has ended. With as_of it is the one that was in force then, by the time at which it was stored.
 func (r Reader) decision(a Ask, names []string, description *assertion.Schema) (settled *v1.Settled, values []decidedValue, err error) {
 	stored, err := r.Settlements(names, a.Filter.Predicate, description, Until(a.Filter.AsOf))
 	if err == nil {
 		stored, err = r.withoutOtherTeams(a.Filter.Subject, stored)
 	}
+	stored = r.inForce(stored)
 	if err != nil || len(stored) == 0 {
 		return nil, nil, err
 	}
-	slices.SortFunc(stored, func(a, b settlement) int { return b.Commit.Compare(a.Commit.Position) })
 	if !stored[0].Entry.Itemized() || !assertion.ManyValued(a.Filter.Predicate, description) {
 		stored = stored[:1] // otherwise an alias may have joined questions with decisions on different values
 	}

@@ -41,8 +41,15 @@ func (r Reader) WithBasis(s assertion.Settlement) (_ *assertion.Settlement, adds
 	if err != nil || !assertion.ManyValued(s.Predicate, q.Rules.Description) {
 		return &s, false, 0, err
 	}
-	for _, earlier := range q.Rulings() {
-		v := assertion.DecidedValue{Value: earlier.Value, Denied: earlier.Denied}
+	_, earlier, err := r.decision(a, names, q.Rules.Description)
+	if err != nil {
+		return nil, false, 0, err
+	}
+	for _, decided := range earlier {
+		if decided.by.Entry.ValidUntil != 0 { // from before the predicate had many values; keeping it would make it last
+			continue
+		}
+		v := decided.DecidedValue
 		if !slices.ContainsFunc(s.Standing(), func(later assertion.DecidedValue) bool { return q.Overrules(later, v) }) {
 			s.Basis.Kept = append(s.Basis.Kept, v)
 		}

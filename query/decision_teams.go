@@ -74,6 +74,9 @@ func (r Reader) DecidedForOthers(q assertion.Question) (bool, error) {
 		var s settlement
 		var team string
 		s, err = r.View.Settlement(settled[i].Subject, settled[i].Predicate)
+		if s != nil && s.Entry.EndedBy(r.At) {
+			continue
+		}
 		if s != nil {
 			team, err = r.teamOf(s)
 		}

@@ -13,7 +13,7 @@ import (
 
 type settlement = *assertion.Recorded[*assertion.Settlement]
 
-// Settlements are the decisions that stand on a question at a time, under each name of its subject and predicate.
+// Settlements are the last decisions on a question at a time, under each name of its subject and predicate. They may have ended.
 func (r Reader) Settlements(subjects []string, predicate string, described *assertion.Schema, at uint64) (stored []*assertion.Recorded[*assertion.Settlement], err error) {
 	predicates := assertion.PredicateNames(predicate, described)
 	for _, subject := range subjects {
@@ -38,7 +38,8 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 		return nil, err
 	}
 	out := &v1.Settled{Value: *s.Value, Denied: s.Denied, Also: append([]assertion.DecidedValue(nil), s.Standing()[1:]...), Itemized: s.Itemized(),
-		Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At, LogIndex: made.Commit.Index}
+		Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At, LogIndex: made.Commit.Index,
+		ValidUntil: s.ValidUntil}
 	predicates, _, err := r.PredicateNames(s.Predicate)
 	if err != nil {
 		return nil, err
@@ -55,7 +56,7 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 	return out, nil
 }
 
-// EachDecision visits the questions of subjects with a prefix that were settled at a time.
+// EachDecision visits the questions of subjects with a prefix that were settled at a time, even if the decision has ended.
 func (r Reader) EachDecision(prefix string, at uint64, visit func(assertion.Question) error) error {
 	for after := (assertion.Question{}); ; {
 		decisions, err := r.View.Settlements(prefix, after, at, v1.DefaultLimit)
@@ -79,6 +80,8 @@ func (r Reader) EachDecision(prefix string, at uint64, visit func(assertion.Ques
 type DecisionsRequest struct {
 	Limit int
 	After assertion.Question
+	// EndsBefore, if not nil, selects the decisions that no longer hold at that time.
+	EndsBefore *uint64
 	// Paged lets a page of large decisions end before Limit. Clients of version 0.2 know no
 	// cursor here, and would take a short page for the last one.
 	Paged bool
@@ -103,15 +106,21 @@ func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 		if err != nil || len(stored) == 0 {
 			return out, err
 		}
-		if len(out.Decisions) == req.Limit || req.Paged && budget.Full() {
-			out.NextCursor = base64.RawURLEncoding.EncodeToString([]byte(after.Subject + "\x00" + after.Predicate))
-			return out, nil
-		}
+
+		previous := after
 		after = assertion.Question{Subject: stored[0].Entry.Subject, Predicate: stored[0].Entry.Predicate}
-		names, err := SubjectField.Joined(r, after.Subject)
+		names, listed, err := r.listsDecision(req, &stored[0])
 		if err != nil {
 			return nil, err
 		}
+		if !listed {
+			continue
+		}
+		if len(out.Decisions) == req.Limit || req.Paged && budget.Full() {
+			out.NextCursor = base64.RawURLEncoding.EncodeToString([]byte(previous.Subject + "\x00" + previous.Predicate))
+			return out, nil
+		}
+
 		settled, err := r.settled(&stored[0], names, Forever)
 		if err != nil {
 			return nil, err
@@ -121,8 +130,30 @@ func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 	}
 }
 
+// listsDecision reports whether a stored decision is in force and selected. It then returns all names of its subject.
+func (r Reader) listsDecision(req DecisionsRequest, s settlement) (names []string, listed bool, err error) {
+	if err := r.Step(); err != nil {
+		return nil, false, err
+	}
+	if req.EndsBefore != nil && !s.Entry.EndedBy(*req.EndsBefore) {
+		return nil, false, nil
+	}
+
+	names, err = SubjectField.Joined(r, s.Entry.Subject)
+	if err != nil {
+		return nil, false, err
+	}
+	_, described, err := r.PredicateNames(s.Entry.Predicate)
+	if err != nil {
+		return nil, false, err
+	}
+
+	ended, err := r.hasEnded(s, Ask{}.About(s.Entry.Subject, s.Entry.Predicate), names, described)
+	return names, !ended, err
+}
+
 // SettledAs returns the names under which a question is settled: every pair of a name of its
-// subject and a name of its predicate that has a decision.
+// subject and a name of its predicate that has a decision, even one that has ended.
 func (r Reader) SettledAs(q assertion.Question) ([]assertion.Question, error) {
 	subjects, _, err := r.SubjectNames(Ask{Aliases: true}.About(q.Subject, q.Predicate))
 	if err != nil {

@@ -179,11 +179,15 @@ func (r Reader) SettledPredicates(a Ask) (predicates []string, err error) {
 				break
 			}
 			after.Predicate = next[0].Entry.Predicate
-			names, _, err := r.PredicateNames(after.Predicate)
+			names, described, err := r.PredicateNames(after.Predicate)
 			if err != nil {
 				return nil, err
 			}
-			if !assertion.IsMatching(after.Predicate) {
+			ended, err := r.hasEnded(&next[0], a, subjects, described)
+			if err != nil {
+				return nil, err
+			}
+			if !ended && !assertion.IsMatching(after.Predicate) {
 				predicates = append(predicates, names[0])
 			}
 		}

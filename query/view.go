@@ -257,7 +257,7 @@ type QuestionView interface {
 	LastDescribed(names []string) (uint64, error)
 	DescriptionsListing(name string) ([]*assertion.Recorded[*assertion.Schema], error)
 	// Settlement returns the decision on a question, or nil. SettlementAt returns the one that was
-	// in force at a time.
+	// the last at a time. Either may have ended (decision_ends.go).
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
 	SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error)
 	// LastSettlements returns the newest decision or reopening before a position under each pair of names,
@@ -268,6 +268,8 @@ type QuestionView interface {
 	// WalkSettlements visits the newest decisions and reopenings before a position, on some questions.
 	WalkSettlements(prefixes []string, wanted func(assertion.Question) bool, before assertion.Position, limit int,
 		visit func(assertion.Recorded[*assertion.Settlement]) (bool, error)) error
+	// WalkDecisionEnds visits the questions whose decisions end between two times, as package index documents. It ignores scopes.
+	WalkDecisionEnds(from, to uint64, visit func(assertion.Question) error) (later uint64, err error)
 	// HasSettlements reports whether a question of a subject was ever settled.
 	HasSettlements(subject string) (bool, error)
 	// DecidedSubjects returns up to limit subjects that have a prefix and have ever had a decision, in order, after one.

@@ -14,7 +14,7 @@ import (
 )
 
 // The versions of the format. A file has the first unless it needs the newest, which adds waiting claims, horizons,
-// erasures, removals and Header.LeftOut.
+// erasures, removals, the ends of decisions and Header.LeftOut.
 const (
 	FirstVersion = 1
 	Version      = 2
@@ -130,6 +130,9 @@ func (r *Record) Removes() bool {
 
 // needsNewestVersion reports whether a reader of the first version would misread the record.
 func (r *Record) needsNewestVersion() bool {
+	if decision, ok := r.Entry.(*assertion.Settlement); ok {
+		return decision.ValidUntil != 0
+	}
 	return r.Quarantine != nil || r.Kind == assertion.KindHorizon || r.Kind == assertion.KindErasure && r.Removes()
 }
 

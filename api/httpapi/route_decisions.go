@@ -22,6 +22,7 @@ func plainSettleRoute() route {
 		description: "Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. " +
 			"With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. " +
 			"`value` and `also` are the whole answer. If the predicate has many values, they are accepted or denied, earlier decisions on other values stay, and the rest is judged by the evidence. " +
+			"With `valid_until`, which must lie in the future, the question is open again from then on. A decision on a list cannot end. " +
 			"The header `X-Verbatim: true` stores a decision from an export as it is.",
 		body:  entryBody("SettlementContent", `{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "reason": "the label applies to the population that we treat"}`),
 		codes: []string{assertion.CodeSubjectInvalid, assertion.CodePredicateInvalid, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, v1.CodeFormatTooLow, v1.CodeDecisionOutdated},
@@ -91,6 +92,7 @@ func decisionHistoryRoute() route {
 			{in: inQuery, name: "by", schema: `{"type":"string"}`, description: "A part of `by` or `authority`, in any letter case."},
 			{in: inQuery, name: "since", schema: `{"type":"string"}`, description: "Only those stored from then on: Unix seconds after `@`, RFC 3339, a date, a month or a year."},
 			{in: inQuery, name: "until", schema: `{"type":"string"}`, description: "Only those stored by then. " + endForms},
+			endsBeforeParam(),
 			{in: inQuery, name: "log_index", schema: `{"type":"integer","minimum":1,"maximum":9007199254740991}`, description: "Only those of this log entry."},
 			{in: inQuery, name: "grouped", schema: `{"type":"boolean","default":false}`, example: "false", description: "Lists only one of the decisions that were made together."},
 			cursorParam(),
@@ -103,7 +105,7 @@ func decisionHistoryRoute() route {
 func parseDecisionHistory(c *call) query.DecisionHistoryRequest {
 	q := &c.query
 	req := query.DecisionHistoryRequest{Filter: q.selection(), By: q.Get("by"), LogIndex: uint64(q.number("log_index", 0, 1, 1<<53-1)),
-		Grouped: q.flag("grouped", false), Before: cursor(q, v1.ParsePosition), Limit: q.limit()}
+		EndsBefore: q.endsBefore(), Grouped: q.flag("grouped", false), Before: cursor(q, v1.ParsePosition), Limit: q.limit()}
 	if q.Has("since") {
 		req.Since = q.start("since")
 	}
@@ -141,6 +143,7 @@ func decisionsRoute() route {
 		path: "/v1/decisions", access: auth.Read, scope: keptByReader, endpoint: "decisions",
 		id: "decisions", tag: tagKnowledge, summary: "The questions that are settled",
 		params: slices.Concat(listParams(), []paramDoc{
+			endsBeforeParam(),
 			{in: inQuery, name: "after_subject", schema: `{"type":"string"}`, example: "Semaglutide", description: "With after_predicate: lists those after this question."},
 			{in: inQuery, name: "after_predicate", schema: `{"type":"string"}`, example: "nausea_rate", description: "With after_subject."},
 			{in: inQuery, name: "cursor", schema: `{"type":"string"}`,
@@ -153,10 +156,22 @@ func decisionsRoute() route {
 
 func parseDecisions(c *call) query.DecisionsRequest {
 	q := &c.query
-	req := query.DecisionsRequest{Limit: q.limit(), Paged: q.Has("cursor"),
+	req := query.DecisionsRequest{Limit: q.limit(), Paged: q.Has("cursor"), EndsBefore: q.endsBefore(),
 		After: assertion.Question{Subject: q.Get("after_subject"), Predicate: q.Get("after_predicate")}}
 	if q.Get("cursor") != "" {
 		req.After = cursor(q, query.ParseDecisionCursor)
 	}
 	return req
+}
+
+func endsBeforeParam() paramDoc {
+	return paramDoc{in: inQuery, name: "ends_before", schema: `{"type":"string"}`,
+		description: "Only the decisions whose `valid_until` is this time or earlier: Unix seconds, RFC 3339, or a date or a month, which means its beginning in UTC."}
+}
+
+func (q *queryString) endsBefore() *uint64 {
+	if !q.Has("ends_before") {
+		return nil
+	}
+	return new(q.start("ends_before"))
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // Version is that of the first receipts, whose claims are counted by lens.RulesV1. Those
-// that a node makes now have the lowest version from 5 on whose rules give the same answer.
+// that a node makes now have the version of today's rules.
 const Version = lens.RulesV1
 
 // MaxClaims bounds the claims of a receipt.

@@ -34,7 +34,7 @@ type Report struct {
 // caller to check, against the cluster's list. The error wraps ErrInvalid.
 func Verify(r *v1.Receipt) (*Report, error) {
 	s := &r.Statement
-	if s.Version < lens.RulesV1 || s.Version > lens.RulesV8 {
+	if s.Version < lens.RulesV1 || s.Version > lens.RulesV9 {
 		return nil, invalid("version %d is not known here: a newer stemectl may know it", s.Version)
 	}
 	message, err := digest(statementContext, s)
@@ -124,6 +124,9 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 		return in, err
 	}
 	if s.Settled != nil {
+		if end := s.Settled.ValidUntil; end != 0 && (end <= s.At || s.Version < lens.RulesV9) {
+			return in, invalid("the decision does not count: it has ended by the time of the answer, or the rules %d know no end", s.Version)
+		}
 		rules.Decision = &lens.Decision{Value: s.Settled.Value, Index: s.Settled.LogIndex}
 		if len(r.Evidence.Rulings) > 0 {
 			rules.Decision.Detail = &lens.DecisionDetail{Itemized: s.Settled.Itemized, Rulings: r.Evidence.Rulings}

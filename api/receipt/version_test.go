@@ -12,7 +12,7 @@ func TestAReceiptNamesTheRulesThatMadeIt(t *testing.T) {
 	first := claims[0]
 
 	// All of these rules give the same answer. Zero stands for today's.
-	for rules, want := range map[int]int{lens.RulesV5: lens.RulesV5, lens.RulesV6: lens.RulesV6, lens.RulesV7: lens.RulesV7, 0: lens.RulesV8} {
+	for rules, want := range map[int]int{lens.RulesV5: lens.RulesV5, lens.RulesV6: lens.RulesV6, lens.RulesV7: lens.RulesV7, lens.RulesV8: lens.RulesV8, 0: lens.RulesV9} {
 		in := lens.Weigh(first.Subject, first.Predicate, claims, first.Timestamp, lens.Grouping{}, lens.Rules{Version: rules})
 		r := travelled(t, makeOf(t, in, claims, nil, "skeptic").receipt)
 

@@ -67,6 +67,11 @@ func generate(root string) ([]byte, error) {
 	g.schemas["TierResult"].Properties.Set("winner", g.schemas["TierValue"])
 	// Generated clients know the body of POST /v1/decisions as SettlementContent.
 	g.schemas["SettlementContent"].Properties.Set("last_decision", g.schemas["SettleRequest"].Properties.Value("last_decision"))
+	// The end of a decision is written as seconds, and is also read as that of a claim.
+	for _, name := range []string{"SettlementContent", "ConditionalSettlementContent"} {
+		end := g.schemas[name].Properties.Value("valid_until")
+		end.Type, end.Minimum, end.AnyOf = "", "", []*jsonschema.Schema{{Type: "integer", Minimum: "1"}, {Type: "string"}}
+	}
 	// The claims of a correction are read as those of POST /v1/assert/prepare are.
 	g.schemas["CorrectRequest"].Properties.Value("claims").Items = ref("AssertionInput")
 	g.schemas["PredicateChange"] = predicateChange(g.schemas["PredicateContent"])

@@ -29,6 +29,8 @@ type PastDecision struct {
 	Denied bool `json:"denied,omitempty"`
 	// Also are the further values that it accepted or denied.
 	Also []assertion.DecidedValue `json:"also,omitempty"`
+	// ValidUntil is when the decision ends or has ended, in Unix seconds. It is absent if the decision has no end.
+	ValidUntil uint64 `json:"valid_until,omitempty"`
 	// Erased says that an erasure has removed the reason, and the value if there was one.
 	Erased bool   `json:"erased,omitempty"`
 	Reason string `json:"reason"`

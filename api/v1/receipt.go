@@ -16,7 +16,7 @@ type Receipt struct {
 // ReceiptStatement is what the node signs.
 type ReceiptStatement struct {
 	// Version is the version of the rules by which the claims are counted.
-	Version   int    `json:"version" constraint:"enum=1|2|3|4|5|6|7|8"`
+	Version   int    `json:"version" constraint:"enum=1|2|3|4|5|6|7|8|9"`
 	ClusterID string `json:"cluster_id"`
 	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`

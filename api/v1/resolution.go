@@ -82,6 +82,8 @@ type Settled struct {
 	Evidence  []assertion.Hash `json:"evidence,omitempty"`
 	// At is the time of the decision, in Unix seconds.
 	At uint64 `json:"at"`
+	// ValidUntil is when the decision ends, in Unix seconds. It is absent if the decision has no end.
+	ValidUntil uint64 `json:"valid_until,omitempty"`
 	// LogIndex is the log entry of the decision. If an undo has brought the decision back, it is the
 	// entry in which it was first made, and Since counts from there.
 	LogIndex uint64 `json:"log_index,omitempty"`

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/advice/settling"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 	"github.com/stemedb/stemedb/lens/literal"
 )
 
@@ -94,6 +95,12 @@ func settle(v *visit, form url.Values) (*decided, error) {
 	if typed == "" && choice == "" {
 		return nil, badRequest("Choose or type the value to settle on.")
 	}
+	end, err := v.decisionEnd(form.Get("valid_until"))
+	if err != nil {
+		return nil, err
+	}
+	s.ValidUntil = end
+
 	seen, err := v.api.Answer(v.ctx, v.about(formQuestion(form), 0))
 	if err != nil {
 		return nil, err
@@ -144,6 +151,20 @@ func settle(v *visit, form url.Values) (*decided, error) {
 	return v.decide(s, form)
 }
 
+// decisionEnd reads a typed time at which decisions end. It returns 0 for an empty field.
+func (v *visit) decisionEnd(typed string) (uint64, error) {
+	typed = strings.TrimSpace(typed)
+	if typed == "" {
+		return 0, nil
+	}
+
+	end, err := unixtime.ParseDecisionEnd(typed, v.now)
+	if err != nil {
+		return 0, badRequest("The date cannot be read (%v).", err)
+	}
+	return end, nil
+}
+
 // parseValue reads a number or boolean only if that loses nothing: 2.10 and 007 stay texts.
 func parseValue(text string) assertion.ObjectValue {
 	value, _ := literal.Value(text, "") // without a type it cannot fail
@@ -163,7 +184,7 @@ func keepDecision(v *visit, form url.Values) (*decided, error) {
 		return nil, staleAnswer(&seen.Answer)
 	}
 	s.SetValues(held.Values())
-	s.Evidence = held.Evidence
+	s.Evidence, s.ValidUntil = held.Evidence, held.ValidUntil
 	if !held.Itemized { // which would otherwise change its meaning
 		v.ctx = client.Verbatim(v.ctx)
 	}

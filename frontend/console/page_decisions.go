@@ -26,6 +26,8 @@ type decisionRow struct {
 	Group string
 	// Collapsed says that the row stands for all of them.
 	Collapsed bool
+	// Ended says that it has an end, which has come.
+	Ended bool
 	// Back is where its button returns to, or empty if it has none.
 	Back string
 	// Pair is nil unless it is an answer on two records.
@@ -41,6 +43,7 @@ type decisionsView struct {
 
 func (v *visit) decisionRow(d *v1.PastDecision, back string) decisionRow {
 	row := decisionRow{PastDecision: d, Question: question{d.Subject, d.Predicate}, Who: d.By}
+	row.Ended = d.ValidUntil != 0 && int64(d.ValidUntil) <= v.now.Unix()
 	if d.By == "" {
 		row.Who = v.KeyCalled(d.Authority)
 	}
@@ -71,16 +74,23 @@ func decisionsPage(v *visit) (*page, error) {
 		return nil, err
 	}
 	query := client.HistoryQuery{Query: v.list(rowsPerPage), By: param("by"), Since: since, Until: until, LogIndex: together}
+	endsBefore, err := v.decisionEnd(v.Param("ends_before"))
+	if err != nil {
+		return nil, err
+	}
+	if endsBefore != 0 {
+		query.EndsBefore = inAddress(endsBefore)
+	}
 	filter := v.questionFilter()
 	query.Subject, query.Predicate = filter.Subject, filter.Predicate
 	// Where the filters select questions, one row could not stand for all that were decided with it.
-	query.Grouped = together == 0 && query.Subject == ""
+	query.Grouped = together == 0 && query.Subject == "" && endsBefore == 0
 	found, err := v.api.DecisionHistory(v.ctx, query)
 	if err != nil {
 		return nil, err
 	}
 	here := v.With("decided", "", "on", "", "about", "", "how", "", "left", "", "place", "")
-	view := &decisionsView{Filtered: together != 0 || cmp.Or(query.Subject, query.Predicate, query.By, since, param("until")) != ""}
+	view := &decisionsView{Filtered: together != 0 || cmp.Or(query.Subject, query.Predicate, query.By, since, param("until"), query.EndsBefore) != ""}
 	for i := range found.Decisions {
 		row := v.decisionRow(&found.Decisions[i], here)
 		row.Collapsed = query.Grouped && row.Together > 1

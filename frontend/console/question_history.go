@@ -139,6 +139,9 @@ func (view *historyView) sampleDates(v *visit, query client.Query, decisions []d
 	times := changeTimes(claims.Assertions, end)
 	for _, d := range decisions {
 		times = append(times, min(d.At, end))
+		if d.ValidUntil != 0 {
+			times = append(times, min(d.ValidUntil, end))
+		}
 	}
 	slices.Sort(times)
 	times = slices.Compact(times)

@@ -43,7 +43,7 @@ type page struct {
 func parsePage(name string) (*template.Template, error) {
 	return template.New("").Funcs(template.FuncMap{
 		"address": address, "clip": clip, "visible": visible, "sentence": sentence, "words": words,
-		"day": day, "moment": moment, "percent": percent, "count": count, "digits": presentation.Digits, "fixed": fixed,
+		"day": day, "moment": moment, "bound": bound, "percent": percent, "count": count, "digits": presentation.Digits, "fixed": fixed,
 		"finding": findingText, "attribution": v1.Attribution, "classes": assertion.SourceClasses,
 		"classExample": classExample, "classAgeing": classAgeing, "fullStop": fullStop, "listedValue": listedValue, "subject": subjectName,
 		"agreement": presentation.Agreement, "reliability": presentation.Reliability, "copying": presentation.Copying,

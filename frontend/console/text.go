@@ -95,6 +95,9 @@ func moment(unix uint64) string {
 	return time.Unix(int64(unix), 0).UTC().Format("2 Jan 2006, 15:04:05 UTC")
 }
 
+// bound is a day if it is at midnight, and otherwise a moment.
+func bound(unix uint64) string { return strings.TrimSuffix(moment(unix), ", 00:00:00 UTC") }
+
 // percent keeps the number and its sign on one line.
 func percent(share float64) string {
 	return strings.ReplaceAll(presentation.Percent(share), " ", "\u00a0")

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/memory/extracted"
 	"github.com/stemedb/stemedb/internal/text/citation"
 	"github.com/stemedb/stemedb/internal/text/series"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // answerRow prints an answer as every tool does:
@@ -164,7 +165,7 @@ func (l layout) verdictText(a *v1.Answer) string {
 }
 
 func (l layout) decision(d *v1.Settled) string {
-	text := "settled " + dateText(d.At)
+	text := "settled " + dateText(d.At) + unixtime.Until(d.ValidUntil)
 	if who := v1.Attribution(d.By, d.Authority); who != "" {
 		text += " " + who
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/presentation/eventtext"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 func changesTool() tool {
@@ -131,7 +132,7 @@ func (l layout) changeNotes(change *v1.QuestionDiff) (notes []string) {
 		notes = append(notes, "was "+before.Verdict)
 	}
 	if before.Settled != nil && after.Settled == nil {
-		notes = append(notes, "reopened")
+		notes = append(notes, reopenedNote(before.Settled))
 	}
 	value := func(claim v1.Assertion) string { return excerpt(valueText(claim.Object), l.valueWidth()) }
 	if len(change.Added) > 0 && (before.Text == after.Text || after.Values > 1) {
@@ -144,4 +145,12 @@ func (l layout) changeNotes(change *v1.QuestionDiff) (notes []string) {
 		notes = append(notes, warnings(claim.Findings)...)
 	}
 	return slices.Concat(notes, warnings(before.Findings))
+}
+
+// reopenedNote tells of a decision that is gone. If it had an end, nobody need have reopened the question.
+func reopenedNote(gone *v1.Settled) string {
+	if gone.ValidUntil == 0 {
+		return "reopened"
+	}
+	return "open again, was settled" + unixtime.Until(gone.ValidUntil)
 }

@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/advice/settling"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 func settleTool() tool {
@@ -23,7 +25,7 @@ func settleTool() tool {
 			subjectParam, predicateParam, valueParam.optional(),
 			{name: "reason", description: "Why, e.g. typo", required: true},
 			{name: "reopen", kind: booleanKind, description: "Undo, e.g. true"},
-			{name: "evidence", kind: listKind}, {name: "also", kind: listKind}, {name: "deny", kind: listKind}, {name: "type"}, budgetParam.unlisted(),
+			{name: "evidence", kind: listKind}, {name: "also", kind: listKind}, {name: "deny", kind: listKind}, {name: assertion.MetaValidUntil}, {name: "type"}, budgetParam.unlisted(),
 		},
 		run: (*call).settle,
 	}
@@ -52,6 +54,12 @@ func (c *call) settle(ctx context.Context) (string, error) {
 		}
 		s.SetValues(append(s.Named(), assertion.DecidedValue{Value: value, Denied: i >= len(accepted)}))
 		done = "settled"
+	}
+	if end := c.args.text(assertion.MetaValidUntil); end != "" {
+		s.ValidUntil, err = unixtime.ParseDecisionEnd(end, time.Now())
+		if err != nil {
+			return "", fmt.Errorf("%s: %w", assertion.MetaValidUntil, err)
+		}
 	}
 	doubt, err := c.doubt(ctx, s)
 	if err != nil {

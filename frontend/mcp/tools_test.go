@@ -104,6 +104,8 @@ func testDecision(t *testing.T, c *client.Client) {
 		agent.Call(call, settled, "test firing", "vs 9 [manual]")
 	}
 	agent.Refused(`settle {`+question+`,"reason":"forgot the value"}`, "either value or reopen")
+	agent.Refused(`settle {`+question+`,"value":"10","reason":"for now","valid_until":"soon"}`, "valid_until")
+	agent.Call(`settle {`+question+`,"value":"10","reason":"for now","valid_until":"2090-03"}`, "firing_hours = 10 (settled ", " until 2090-03-01")
 	agent.Call(`settle {`+question+`,"reason":"new kiln","reopen":true}`, "firing_hours = 9 (disputed")
 	agent.Call(`settle {"subject":"Oven","predicate":"fring_hours","value":"3","reason":"a slip"}`, `Warning: no claim or description has the predicate "fring_hours"`)
 	agent.Call(`settle {"subject":"Oven","predicate":"fring_hours","reason":"a slip","reopen":true}`, "reopened")

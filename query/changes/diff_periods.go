@@ -11,7 +11,7 @@ import (
 // inPeriods begins a chunk that lies behind all events, at the position of a claim.
 const inPeriods = "~"
 
-// addPeriods adds the questions with a period that begins or ends between the two times, which takes no write.
+// addPeriods adds the questions with a period that begins or ends between the two times, or a decision that ends then, which takes no write.
 // They follow the last events, in the same chunk as far as they fit.
 func (t *chunk) addPeriods() (err error) {
 	d := t.diff
@@ -40,8 +40,15 @@ func (t *chunk) addPeriods() (err error) {
 	t.nextBoundary = later
 	if next != nil {
 		t.next = inPeriods + v1.FormatPosition(*next)
+		return nil
 	}
-	return nil
+
+	later, err = t.View.WalkDecisionEnds(min(d.From, d.To), max(d.From, d.To), func(q assertion.Question) error {
+		t.add(q.Subject, q.Predicate)
+		return t.Step()
+	})
+	t.nextBoundary = min(t.nextBoundary, later)
+	return err
 }
 
 // showsHidden reports whether the later answers may rest on claims that are hidden in the later state.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
@@ -102,5 +103,29 @@ func TestAKeptListDoesNotHideAPeriodThatHasEndedSince(t *testing.T) {
 	d.To++
 	if got := changedIn(f, d); got != "[a b c d]" {
 		t.Errorf("the later diff has %s", got)
+	}
+}
+
+func TestADiffAndATimelineHaveTheEndOfADecision(t *testing.T) {
+	const from, to = now + 1000, now + 2000
+	f := querytest.Empty(t)
+	for subject, end := range map[string]uint64{"over": from, "first": from + 1, "last": to, "later": to + 1, "never": 0} {
+		f.Write(&assertion.Settlement{Subject: subject, Predicate: "rent", Value: new(assertion.Number(90)), ValidUntil: end, Reason: "a visit"})
+	}
+	f.Store.Clock, f.Options.At = to+10, to+10
+	f.Write(querytest.Rent("other", 1, "lease", to+10))
+
+	for _, axis := range []string{changes.AxisKnown, changes.AxisAsOf} {
+		if got := changedIn(f, changes.DiffRequest{From: from, To: to, Axis: axis}); got != "[first last]" {
+			t.Errorf("along %s, the diff has %s", axis, got)
+		}
+	}
+
+	steps, _ := timeline(f, querytest.Ask("last", "rent"), 10)
+	if len(steps) != 2 {
+		t.Fatalf("the timeline is %+v", steps)
+	}
+	if end := steps[0]; end.At != to || end.Cause != v1.CausePeriod || end.Answer.Verdict != v1.VerdictNone || len(end.Events) != 1 || end.Events[0].Settlement == nil {
+		t.Errorf("the last step is %+v", end)
 	}
 }

@@ -95,7 +95,7 @@ func (t *timeline) addClaimsUnder(question *effects.Question, subject, predicate
 	complete, err := t.Walk(anyState, most, func(c *assertion.Claim) bool {
 		read++
 		question.AddClaim(c)
-		t.addPeriod(c)
+		t.addPeriod(c.Qualifiers(), c.Commit)
 		failed = t.addRecord(c.Commit)
 		return failed == nil
 	})
@@ -104,11 +104,11 @@ func (t *timeline) addClaimsUnder(question *effects.Question, subject, predicate
 	return read, cmp.Or(failed, err)
 }
 
-func (t *timeline) addPeriod(c *assertion.Claim) {
-	period := c.Qualifiers()
+// addPeriod adds the bounds of a claim or a decision.
+func (t *timeline) addPeriod(period assertion.Qualifiers, stored assertion.Commit) {
 	for _, bound := range []*int64{period.From, period.Until} {
-		if bound != nil && *bound > int64(c.Commit.At) {
-			t.addMoment(moment{at: uint64(*bound)}, c.Commit.Position)
+		if bound != nil && *bound > int64(stored.At) {
+			t.addMoment(moment{at: uint64(*bound)}, stored.Position)
 		}
 	}
 }
@@ -130,6 +130,9 @@ func (t *timeline) addEntries(question *effects.Question) error {
 			after = events[i].Commit.Position
 			if !question.Follow(events[i].Entry) {
 				continue
+			}
+			if decision, ok := events[i].Entry.(*assertion.Settlement); ok {
+				t.addPeriod(decision.Period(), events[i].Commit)
 			}
 			if err := t.addRecord(events[i].Commit); err != nil {
 				return err

@@ -33,7 +33,7 @@ type dispute struct {
 	rankedAt            uint64
 	// sources are those of its claims. It is nil if there are too many claims to say.
 	sources *sourceSet
-	// changesAt is when the period of one of its claims next begins or ends, or forever.
+	// changesAt is when the period of one of its claims next begins or ends, or its decision ends, or forever.
 	changesAt uint64
 	// values has the names among its values, which an alias may join or part.
 	values nameFilter
@@ -145,6 +145,14 @@ func (v dependencyRecorder) Claims(f assertion.Filter, most, scan int) (claims [
 		}
 	}
 	return claims, scanned, truncated, err
+}
+
+func (v dependencyRecorder) SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error) {
+	decision, err := v.View.SettlementAt(subject, predicate, at)
+	if decision != nil {
+		v.dispute.noteBounds(decision.Entry.Period())
+	}
+	return decision, err
 }
 
 // resolveDispute resolves a question, given all names of its subject and of its predicate, the main ones
@@ -263,7 +271,9 @@ func findStated(r query.Reader, d *dispute, predicates []string) (stated asserti
 	}
 	decisions, err := r.Settlements(d.names, d.Predicate, &assertion.Schema{Name: d.Predicate, Aliases: predicates[1:]}, query.Forever)
 	for _, decision := range decisions {
-		stated = assertion.Question{Subject: decision.Entry.Subject, Predicate: decision.Entry.Predicate}
+		if !decision.Entry.EndedBy(r.At) {
+			stated = assertion.Question{Subject: decision.Entry.Subject, Predicate: decision.Entry.Predicate}
+		}
 	}
 	return stated, err
 }
@@ -278,13 +288,16 @@ func (d *dispute) notePeriods(r query.Reader, q assertion.Question) error {
 }
 
 func (d *dispute) notePeriod(c *assertion.Claim) bool {
-	period := c.Qualifiers()
+	d.noteBounds(c.Qualifiers())
+	return true
+}
+
+func (d *dispute) noteBounds(period assertion.Qualifiers) {
 	for _, bound := range []*int64{period.From, period.Until} {
 		if bound != nil && *bound > int64(d.rankedAt) {
 			d.changesAt = min(d.changesAt, uint64(*bound))
 		}
 	}
-	return true
 }
 
 // gapOf is the widest distance from the first shown number or amount to a rival, as a part of the

@@ -103,3 +103,25 @@ func TestVerdictsAgreeWithTheTable(t *testing.T) {
 		}
 	})
 }
+
+func TestADisputeIsQueuedAgainWhenItsDecisionEnds(t *testing.T) {
+	const end = querytest.Now + 1000
+	f := tracking(querytest.Empty(t))
+	f.Write(querytest.Says("loft", "city", "Liege", "lease"), querytest.Says("loft", "city", "Ghent", "advert"), querytest.Says("barn", "city", "Liege", "lease"))
+	for _, flat := range []string{"loft", "barn", "shed"} {
+		f.Write(f.WithBasis(&assertion.Settlement{Subject: flat, Predicate: "city", Value: new(assertion.Text("Liege")), ValidUntil: end, Reason: "for now"}))
+	}
+
+	for _, c := range []struct {
+		at                             uint64
+		waiting, settled, singleSource int
+	}{{end - 1, 0, 3, 0}, {end, 1, 0, 1}} {
+		f.Options.At = c.at
+		queue := querytest.Run(f.Fixture, f.tracker.Conflicts, disputes.ConflictsRequest{OmitSettled: true, Window: paging.Window{Limit: 10}})
+
+		counts := f.verdicts("")
+		if queue.Total != c.waiting || counts["city settled"] != c.settled || counts["city single_source"] != c.singleSource {
+			t.Errorf("%d disputes wait, and the counts are %v, want %+v", queue.Total, counts, c)
+		}
+	}
+}

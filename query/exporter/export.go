@@ -114,6 +114,7 @@ func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err e
 		x.findEpochs,
 		x.findErasures,
 		x.findHorizons,
+		x.findDecisionEnds,
 		func() error { return x.writeHeader(to) },
 		x.keyHistory,
 		func() error { return x.each(x.keepsSource, assertion.KindSource) },
@@ -339,9 +340,27 @@ func (x *exportRun) keepsDescription(e *assertion.Event) (bool, error) {
 	return owner != nil && slices.ContainsFunc(owner.Entry.Names(), stated), err
 }
 
-// decisions writes every decision and reopening on a selected question. With Since, it writes the whole
-// history of each question that has a later one, because an import adds only to a history that it can compare.
+func (x *exportRun) findDecisionEnds() error {
+	return x.eachDecision(func(_ *assertion.Event, s *assertion.Settlement) error {
+		if s.ValidUntil != 0 {
+			x.needNewestFormat()
+		}
+		return nil
+	})
+}
+
 func (x *exportRun) decisions() error {
+	return x.eachDecision(func(e *assertion.Event, s *assertion.Settlement) error {
+		if !x.showsState(s.State()) {
+			e.Entry = s.WithoutState()
+		}
+		return x.add(e)
+	})
+}
+
+// eachDecision visits every decision and reopening on a selected question. With Since, it visits the whole
+// history of each question that has a later one, because an import adds only to a history that it can compare.
+func (x *exportRun) eachDecision(selected func(*assertion.Event, *assertion.Settlement) error) error {
 	visit := func(since uint64, do func(*assertion.Event, assertion.Question) error) error {
 		return x.records(since, func(e *assertion.Event) error {
 			if s, ok := e.Entry.(*assertion.Settlement); ok && x.about(s.Subject, s.Predicate) {
@@ -361,10 +380,7 @@ func (x *exportRun) decisions() error {
 		if x.Since > 0 && !changed[q] {
 			return nil
 		}
-		if s := e.Entry.(*assertion.Settlement); !x.showsState(s.State()) {
-			e.Entry = s.WithoutState()
-		}
-		return x.add(e)
+		return selected(e, e.Entry.(*assertion.Settlement))
 	})
 }
 

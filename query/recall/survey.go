@@ -105,7 +105,7 @@ func (s *survey) readDecisions(begin string) error {
 	}
 	s.left -= len(decisions)
 	for _, d := range decisions {
-		if !assertion.IsReserved(d.Entry.Predicate) {
+		if !assertion.IsReserved(d.Entry.Predicate) && !d.Entry.EndedBy(s.At) {
 			h := s.history(assertion.Question{Subject: d.Entry.Subject, Predicate: d.Entry.Predicate})
 			h.answered, h.doubtful = true, true
 		}

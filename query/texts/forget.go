@@ -225,7 +225,7 @@ func (f *forgetPlan) listed(h assertion.Hash) bool {
 // claims. If a value is given, only a decision for that value counts.
 func (f *forgetPlan) decided(subject, predicate string, rules lens.Rules, value *assertion.ObjectValue) error {
 	stored, err := f.View.Settlement(subject, predicate)
-	if err != nil || stored == nil {
+	if err != nil || stored == nil || stored.Entry.EndedBy(f.At) && !f.Erase {
 		return err
 	}
 	h, err := assertion.EntryHash(stored.Entry)

@@ -118,6 +118,17 @@ func (w *webhookCopy) await(want map[string]string) {
 	})
 }
 
+// awaitEnd waits for the post that takes a subject from its decision to another value.
+func (w *webhookCopy) awaitEnd(subject, want string) {
+	w.t.Helper()
+	w.WaitFor("the end of the decision on "+subject, func() bool {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		row := w.rows[subject]
+		return row.Before != nil && row.Before.Settled != nil && row.At == row.Before.Settled.ValidUntil && row.After.Answer.Text == want
+	})
+}
+
 func TestAWebhookPostsPeriods(t *testing.T) {
 	t.Parallel()
 	w := newWebhookCopy(t)
@@ -150,6 +161,27 @@ func TestAWebhookPostsPeriods(t *testing.T) {
 	stop()
 	w.relay("", false)
 	w.await(map[string]string{"shop/kettle": "15", "shop/pan": "30", "shop/pot": "40", "shop/lid": "1", "shop/jar": "1"})
+}
+
+func TestAWebhookPostsTheEndOfADecision(t *testing.T) {
+	t.Parallel()
+	w := newWebhookCopy(t)
+	settle := func(subject string) *v1.AssertResponse {
+		stored, err := w.db.Settle(t.Context(), &assertion.Settlement{Subject: subject, Predicate: "price", Value: new(assertion.Number(1)),
+			ValidUntil: uint64(time.Now().Unix()) + 4, Reason: "a sale"})
+		w.do(err)
+		return stored
+	}
+
+	// One decision is older than the relay, and one comes as an event.
+	w.state("shop/mug", "price", 3, "")
+	w.state("shop/pan", "price", 4, "")
+	stored := settle("shop/mug")
+	w.relay(fmt.Sprint(stored.Index), false)
+	w.awaitEnd("shop/mug", "3")
+
+	settle("shop/pan")
+	w.awaitEnd("shop/pan", "4")
 }
 
 func TestAWebhookKeepsACopy(t *testing.T) {

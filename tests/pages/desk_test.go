@@ -101,6 +101,27 @@ func TestTheFormRefusesAValueOfTheWrongTypeAndSettlesOnAList(t *testing.T) {
 	}
 }
 
+func TestADecisionInTheConsoleCanEnd(t *testing.T) {
+	s := start(t, 1)
+	address := s.dispute("a")
+	b := s.signIn(rootKey)
+	form := url.Values{"back": {address}, "subject": {"a"}, "predicate": {"rate"}, "value": {"20"}, "reason": {"For now"}, "valid_until": {"soon"}}
+	b.send(http.MethodPost, "/console/settle", form.Encode()).shows("The date cannot be read")
+
+	form.Set("valid_until", "2090-03")
+	b.send(http.MethodPost, "/console/settle", form.Encode()).shows("The question is settled.", "until 1 Mar 2090")
+	b.open("/console/decisions?ends_before=2090-04").shows("For now", "until 1 Mar 2090")
+	b.open("/console/decisions?ends_before=2090-02").lacks("For now")
+
+	// To keep a decision does not prolong it.
+	held, err := s.api.Answer(t.Context(), client.Query{Subject: "a", Predicate: "rate"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	form = url.Values{"back": {address}, "subject": {"a"}, "predicate": {"rate"}, "last_decision": {fmt.Sprint(held.LastDecision)}}
+	b.send(http.MethodPost, "/console/keep", form.Encode()).shows("until 1 Mar 2090: For now (confirmed)")
+}
+
 func TestTheDeskAdvisesOnSpellings(t *testing.T) {
 	s := start(t, 1)
 	for predicate, values := range map[string][2]string{"town": {"Malmö", "Malmo"}, "account": {"QX12 3400", "QX123400"}, "form": {"pill", "syrup"}} {

@@ -88,7 +88,8 @@ func sameDecision(a, b *v1.Settled) bool {
 	if a == nil || b == nil {
 		return a == b
 	}
-	return slices.Equal(a.Values(), b.Values()) && a.Itemized == b.Itemized && a.Reason == b.Reason && a.By == b.By && a.Authority == b.Authority && a.At == b.At
+	return slices.Equal(a.Values(), b.Values()) && a.Itemized == b.Itemized && a.Reason == b.Reason && a.By == b.By && a.Authority == b.Authority && a.At == b.At &&
+		a.ValidUntil == b.ValidUntil
 }
 
 func beginsWith(proved []lens.Value, shown []v1.AnswerValue) bool {

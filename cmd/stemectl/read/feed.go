@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/presentation/eventtext"
 	"github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/internal/text/series"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 func FeedCommand(a *shell.App) *cobra.Command {
@@ -124,7 +125,7 @@ func eventText(e *v1.Event) string {
 	case e.Settlement != nil:
 		settled := strings.TrimSpace("settled " + v1.Attribution(e.Settlement.By, e.Authority))
 		values := series.Decided(e.Settlement.Named(), func(v assertion.ObjectValue) string { return shell.Shorten(v.String(), 60) })
-		return fmt.Sprintf("%s %s %s: %s", e.Settlement.Subject, e.Settlement.Predicate, settled, values)
+		return fmt.Sprintf("%s %s %s: %s", e.Settlement.Subject, e.Settlement.Predicate, settled, values+unixtime.Until(e.Settlement.ValidUntil))
 	case e.Predicate != nil && e.Predicate.Removed:
 		return strings.TrimSpace(e.Predicate.Name + " description removed " + v1.Attribution("", e.Authority))
 	case e.Predicate != nil:

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/internal/text/citation"
 	"github.com/stemedb/stemedb/internal/text/series"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // PrintVerdict prints what an answer says, how well that is supported, and why.
@@ -44,7 +45,7 @@ func PrintVerdict(w io.Writer, a *v1.Answer) {
 func printDecision(w io.Writer, s *v1.Settled) {
 	if s != nil {
 		made := strings.TrimSpace(shell.Day(s.At) + " " + v1.Attribution(s.By, s.Authority))
-		shell.Paragraph(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", shell.DecidedFor(w, s.Values()), shell.Shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
+		shell.Paragraph(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", shell.DecidedFor(w, s.Values())+unixtime.Until(s.ValidUntil), shell.Shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
 	}
 }
 

@@ -69,6 +69,16 @@ func Bound(flag, text string) (string, error) {
 	return bound, inFlag(flag, err)
 }
 
+// DecisionEnd reads a flag that is a time at which decisions end, in the forms of Bound. It returns 0 if the flag is not given.
+func DecisionEnd(cmd *cobra.Command, flag string) (uint64, error) {
+	if !cmd.Flags().Changed(flag) {
+		return 0, nil
+	}
+
+	end, err := unixtime.ParseDecisionEnd(cmd.Flag(flag).Value.String(), time.Now())
+	return end, inFlag(flag, err)
+}
+
 func inFlag(flag string, err error) error {
 	if err == nil {
 		return nil

@@ -6,8 +6,8 @@
 // Only expiry changes the past. A question whose history has expired is posted in the second from which on it is whole.
 // It never continues in another cluster, such as a restored one, unless it is told where.
 //
-// It does the same for every second in which the period of a claim begins or ends (periods.go). It finds those by
-// reading the selected claims when it starts, so its state file holds neither names nor values.
+// It does the same for every second in which the period of a claim begins or ends, or a decision ends (periods.go).
+// It finds those by reading the selected claims and decisions when it starts, so its state file holds neither names nor values.
 //
 // While the log's time is ahead of the clock, it goes by log indexes instead of seconds (by_index.go).
 //

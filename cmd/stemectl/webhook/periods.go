@@ -13,8 +13,8 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// periods knows the seconds in which the period of a selected claim begins or ends. Nothing is committed then, so
-// neither a watch nor a diff of many subjects finds those changes. It lives in memory, and keeps only the hashes of claims.
+// periods knows the seconds in which the period of a selected claim begins or ends, or a decision ends. Nothing is
+// committed then, so no watch finds those changes. It lives in memory, and keeps only the hashes of claims.
 type periods struct {
 	cluster *client.Client
 	// subject is exact, a prefix with *, or empty for all. predicate may be empty too.
@@ -26,7 +26,7 @@ type periods struct {
 	predicates []string
 	// done is the last second that needs no more posts.
 	done uint64
-	// seconds are the keys of claims, sorted.
+	// seconds are sorted. Those in which only a decision ends have no claims, since the diff of such a second finds it.
 	seconds []uint64
 	claims  map[uint64][]assertion.Hash
 }
@@ -57,7 +57,7 @@ func (p *periods) selects(subject string) bool {
 
 func (p *periods) follows(subject string) bool { return p.selects(subject) || p.aliases[subject] }
 
-// load reads the stored claims.
+// load reads the stored claims and decisions.
 func (p *periods) load(ctx context.Context) error {
 	predicates, err := p.predicateNames(ctx, p.predicate)
 	if err != nil {
@@ -89,11 +89,13 @@ func (p *periods) load(ctx context.Context) error {
 	}
 }
 
-// addEvent adds the claims that an event brings into the selection.
+// addEvent adds the claims and decisions that an event brings into the selection.
 func (p *periods) addEvent(ctx context.Context, e *v1.Event) error {
 	switch {
 	case e.Assertion != nil:
 		p.addClaim(e.Assertion)
+	case e.Settlement != nil:
+		p.addDecision(e.Settlement.Subject, e.Settlement.ValidUntil, e.CommittedAt)
 	case e.Decision != nil && e.Decision.Approved:
 		claim, err := p.get(ctx, e.Decision.Claim)
 		if err != nil {
@@ -150,7 +152,48 @@ func (p *periods) addSubject(ctx context.Context, subject string) error {
 			p.addClaim(claim)
 		}
 	}
-	return nil
+	return p.addDecisionsOf(ctx, subject)
+}
+
+// addDecisionsOf reads the history, because a decision may have ended while the relay was not running.
+func (p *periods) addDecisionsOf(ctx context.Context, subject string) error {
+	for q := (client.HistoryQuery{Query: client.Query{Subject: subject, Predicate: p.predicate, Limit: v1.MaxLimit}}); ; {
+		page, err := p.cluster.DecisionHistory(ctx, q)
+		if err != nil {
+			return err
+		}
+
+		for i := range page.Decisions {
+			d := &page.Decisions[i]
+			p.addDecision(d.Subject, d.ValidUntil, d.At)
+		}
+		if page.NextCursor == "" {
+			return nil
+		}
+		q.Cursor = page.NextCursor
+	}
+}
+
+func (p *periods) addDecision(subject string, end, committedAt uint64) {
+	if p.follows(subject) {
+		p.addBound(int64(end), committedAt)
+	}
+}
+
+// addBound adds a second of a record, and reports whether that is still to be posted.
+func (p *periods) addBound(bound int64, committedAt uint64) bool {
+	over := p.done
+	if committedAt <= unixNow() { // a later commit time does not show that a period is over
+		over = max(over, committedAt)
+	}
+	if bound <= int64(over) {
+		return false
+	}
+
+	if i, found := slices.BinarySearch(p.seconds, uint64(bound)); !found {
+		p.seconds = slices.Insert(p.seconds, i, uint64(bound))
+	}
+	return true
 }
 
 func (p *periods) addClaim(claim *v1.Assertion) {
@@ -158,21 +201,12 @@ func (p *periods) addClaim(claim *v1.Assertion) {
 		return
 	}
 
-	over := p.done
-	if claim.CommittedAt <= unixNow() { // a later commit time does not show that a period is over
-		over = max(over, claim.CommittedAt)
-	}
-
 	period := (&assertion.Assertion{SourceMetadata: claim.SourceMetadata}).Qualifiers()
 	for _, bound := range []*int64{period.From, period.Until} {
-		if bound == nil || *bound <= int64(over) {
-			continue
+		if bound != nil && p.addBound(*bound, claim.CommittedAt) {
+			second := uint64(*bound)
+			p.claims[second] = append(p.claims[second], claim.Hash)
 		}
-		second := uint64(*bound)
-		if i, found := slices.BinarySearch(p.seconds, second); !found {
-			p.seconds = slices.Insert(p.seconds, i, second)
-		}
-		p.claims[second] = append(p.claims[second], claim.Hash)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // decisionSummary tells a person what settling or reopening has done.
@@ -36,7 +37,7 @@ func (s *decisionSummary) answer(a *shell.App, cmd *cobra.Command, c *client.Cli
 func (s *decisionSummary) say(w io.Writer, stored *v1.AssertResponse) {
 	question := questionText(s.decision.Subject, s.decision.Predicate)
 	if s.decision.Value != nil {
-		values := shell.Decided(s.decision.Named())
+		values := shell.Decided(s.decision.Named()) + unixtime.Until(s.decision.ValidUntil)
 		either(fmt.Sprintf("Settled %s: %s.", question, values), fmt.Sprintf("this decision on %s was recorded already", question))(w, stored)
 		return
 	}
@@ -66,12 +67,16 @@ func sayPairs(w io.Writer, pairs int) {
 	}
 }
 
-func decisionsSummary(w io.Writer, all []v1.SettledQuestion, labels map[string]string) {
+// decisionsSummary lists the decisions in force. endsBefore is 0 unless they are only those that end by then.
+func decisionsSummary(w io.Writer, all []v1.SettledQuestion, endsBefore uint64, labels map[string]string) {
 	decisions, pairs := withoutPairs(all, func(d v1.SettledQuestion) string { return d.Predicate })
-	if len(decisions) == 0 {
-		shell.Say(w, "No question is settled.")
-	} else {
+	switch {
+	case len(decisions) > 0:
 		printDecisions(w, decisions, labels)
+	case endsBefore != 0:
+		shell.Say(w, "No decision that is in force ends before %s.", unixtime.BoundText(endsBefore))
+	default:
+		shell.Say(w, "No question is settled.")
 	}
 	sayPairs(w, pairs)
 }

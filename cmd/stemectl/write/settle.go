@@ -28,9 +28,12 @@ func SettleCommand(a *shell.App) *cobra.Command {
 
 The values that you give are the whole answer. If the predicate's schema allows
 many values, you accept or deny only those that you name: earlier decisions on other values stay,
-and the rest is judged by the evidence.`,
+and the rest is judged by the evidence.
+
+With --valid-until, the question is open again from that time on. A decision on a list cannot end.`,
 		Example: `  stemectl settle Everest height 8849 --reason "the newest survey"
-  stemectl settle "Plum pie" contains --value egg --value flour --deny nuts --reason "asked the baker"`,
+  stemectl settle "Plum pie" contains --value egg --value flour --deny nuts --reason "asked the baker"
+  stemectl settle finding/42 status accepted --valid-until 2035-03-01 --reason "fixed with the next release"`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			accepted, err := f.all()
 			if err != nil {
@@ -47,6 +50,10 @@ and the rest is judged by the evidence.`,
 			for i, value := range slices.Concat(accepted, refused) {
 				values = append(values, assertion.DecidedValue{Value: value, Denied: i >= len(accepted)})
 			}
+			s.ValidUntil, err = shell.DecisionEnd(cmd, "valid-until")
+			if err != nil {
+				return err
+			}
 			s.SetValues(values)
 			s.Evidence = shell.Hashes(evidence)
 			return storeDecision(a, cmd, &s, !force)
@@ -55,6 +62,7 @@ and the rest is judged by the evidence.`,
 	questionFlags(cmd, &s)
 	f.add(cmd, "the value that holds; repeat it for a list")
 	cmd.Flags().StringArrayVar(&denied, "deny", nil, "a value that does not hold; may be repeated")
+	cmd.Flags().String("valid-until", "", "end of the time for which the decision holds, exclusive")
 	cmd.Flags().BoolVar(&force, "force", false, "settle even if the predicate is unknown or a value has the wrong type")
 	cmd.Flags().StringSliceVar(&evidence, "evidence", nil, "hashes of the claims on which the decision is based")
 	shell.HashFlag(cmd, v1.HashOfClaim, "evidence")

@@ -75,5 +75,5 @@ func (e *Editor) uphold(ctx context.Context, claim *assertion.Assertion, before 
 	for _, x := range beside {
 		values = append(values, assertion.DecidedValue{Value: x.Value, Denied: x.Denied})
 	}
-	return false, e.decide(ctx, now.Settled != nil, values, corrected)
+	return false, e.decide(ctx, now.Settled != nil, values, 0, corrected)
 }

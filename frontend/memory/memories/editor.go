@@ -116,13 +116,14 @@ func (e *Editor) replace(ctx context.Context, claim *assertion.Assertion, others
 }
 
 // decide replaces the decision on the memory's question. Without values, it only reopens the question.
-func (e *Editor) decide(ctx context.Context, settled bool, values []assertion.DecidedValue, reason string) (err error) {
+func (e *Editor) decide(ctx context.Context, settled bool, values []assertion.DecidedValue, end uint64, reason string) (err error) {
 	s := assertion.Settlement{Subject: e.Memory.Subject, Predicate: e.Memory.Predicate, Reason: reason, By: e.by}
 	if settled { // where a predicate has many values, a decision keeps those of the one before
 		_, err = e.api.Settle(ctx, &s)
 	}
 	if err == nil && len(values) > 0 {
 		s.SetValues(values)
+		s.ValidUntil = end
 		_, err = e.api.Settle(ctx, &s)
 	}
 	if err != nil {

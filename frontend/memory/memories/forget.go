@@ -90,5 +90,6 @@ func (e *Editor) undecide(ctx context.Context, plan *forgetting.Plan) error {
 	if err != nil || now.Settled == nil {
 		return err
 	}
-	return e.decide(ctx, true, slices.DeleteFunc(now.Settled.Values(), func(d assertion.DecidedValue) bool { return d.Value == decided }), forgotten)
+	others := slices.DeleteFunc(now.Settled.Values(), func(d assertion.DecidedValue) bool { return d.Value == decided })
+	return e.decide(ctx, true, others, now.Settled.ValidUntil, forgotten)
 }

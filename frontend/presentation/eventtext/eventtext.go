@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/internal/text/display"
 	"github.com/stemedb/stemedb/internal/text/series"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // width bounds a value or a reason.
@@ -57,6 +58,8 @@ func causeOf(step *v1.AnswerStep, e *v1.Event) string {
 		return verb + " " + because("source "+display.Shorten(source, width), e.SourceStatus.Reason)
 	case e.Predicate != nil && !e.Predicate.Removed:
 		return verb + " " + what + " " + rulesOf(e.Predicate)
+	case e.Settlement != nil && step.Cause == v1.CausePeriod:
+		return "the decision on " + series.Decided(e.Settlement.Named(), value) + " ended"
 	case c == nil:
 		return verb + " " + what
 	}
@@ -143,7 +146,7 @@ func Describe(e *v1.Event) (verb, what string) {
 func describeDecision(s *assertion.Settlement, authority string) (verb, what string) {
 	verb, what = "reopened", s.Subject+" "+s.Predicate
 	if s.Value != nil {
-		verb, what = "settled", what+": "+series.Decided(s.Named(), value)
+		verb, what = "settled", what+": "+series.Decided(s.Named(), value)+unixtime.Until(s.ValidUntil)
 	}
 	by := v1.Attribution(s.By, authority)
 	if by != "" {

@@ -37,6 +37,28 @@ func ParseBound(text string, now time.Time) (string, error) {
 	return s.String(), nil
 }
 
+// ParseDecisionEnd reads the end of a decision as ParseBound reads that of a claim, and returns Unix seconds.
+func ParseDecisionEnd(text string, now time.Time) (uint64, error) {
+	bound, err := ParseBound(text, now)
+	if err != nil {
+		return 0, err
+	}
+	return assertion.ParseDecisionEnd(bound)
+}
+
+// BoundText writes a bound in a form that ParseBound reads: as a date if it is midnight in UTC, and otherwise with its time.
+func BoundText(at uint64) string {
+	return strings.TrimSuffix(time.Unix(int64(at), 0).UTC().Format(time.RFC3339), "T00:00:00Z")
+}
+
+// Until is " until " and the end of a decision, to follow its values in a sentence. It is empty if the end is 0.
+func Until(end uint64) string {
+	if end == 0 {
+		return ""
+	}
+	return " until " + BoundText(end)
+}
+
 // ResolvePeriod turns the ends of a period, as a person has typed them, into parameters of the HTTP API. An end is
 // empty if it was not given, and so is an until that is not over, since the node's clock may differ.
 func ResolvePeriod(since, until string, now time.Time) (start, end string, _ error) {

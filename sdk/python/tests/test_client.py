@@ -99,6 +99,20 @@ def test_settle_and_reopen(db: Client, key: Key, name: str) -> None:
     assert db.decision_report(limit=1, preview=False)["decisions"] == 1
 
 
+def test_a_decision_ends(db: Client, key: Key, name: str) -> None:
+    db.assert_claim(Claim(name, name, "open", "scanner").sign(key))
+    end = datetime(2090, 3, 1, tzinfo=UTC)
+    for written in (end, end.date(), "2090-03", int(end.timestamp())):
+        db.settle(name, name, "accepted", f"until {written}", valid_until=written)
+        assert db.answer(name, name)["settled"]["valid_until"] == end.timestamp()
+    assert db.answer(name, name, as_of=end)["text"] == "open"
+
+    for before, listed in ((end.date(), True), (end - timedelta(seconds=1), False)):
+        ending = db.decisions(ends_before=before)["decisions"]
+        assert (name in [each["subject"] for each in ending]) == listed
+    db.reopen(name, name, "fixed")
+
+
 def test_standing_rules(db: Client, key: Key, name: str) -> None:
     stated = {"a": "EUR", "b": "HRK", "c": "HRK"}
     db.assert_batch([Claim(name, name, value, name + s).sign(key) for s, value in stated.items()])

@@ -23,7 +23,7 @@ export interface ClientOptions extends TransportOptions {
 const LONGEST_IN_URL = 300;
 
 type Stored = Schemas["AssertResponse"];
-type Decision = Omit<Body<"/v1/decisions">, "value" | "denied" | "also" | "basis"> & {
+type Decision = Omit<Body<"/v1/decisions">, "value" | "denied" | "also" | "basis" | "valid_until"> & {
   /** The `index` of the answer that you saw. If its values, verdict or decision have changed, nothing is stored. */
   unchanged_since?: number;
 };
@@ -170,14 +170,22 @@ export class Client {
   /**
    * Settles a question. Needs a reviewer's API key. With the `last_decision` of the answer that you saw, it is refused
    * with the code `decision_outdated` if somebody has decided since. `value` and `also` are the whole answer. If the
-   * predicate has many values, they are accepted or `denied`, and the others are left as they are.
+   * predicate has many values, they are accepted or `denied`, and the others are left as they are. From `valid_until`
+   * on, the question is open again. A decision on a list cannot end.
    */
   async settle(
-    decision: Decision & { value: Value; denied?: boolean; also?: { value: Value; denied?: boolean }[] },
+    decision: Decision & {
+      value: Value;
+      denied?: boolean;
+      also?: { value: Value; denied?: boolean }[];
+      valid_until?: Date | string | number;
+    },
     options?: CallOptions,
   ): Promise<Stored> {
     const also = decision.also?.map((other) => ({ ...other, value: toObject(other.value) }));
-    return this.#decide({ ...decision, value: toObject(decision.value), also }, options);
+    const end = decision.valid_until;
+    const valid_until = end instanceof Date ? String(end.toJSON() ?? end) : end; // an invalid Date must not become no end
+    return this.#decide({ ...decision, value: toObject(decision.value), also, valid_until }, options);
   }
 
   /** Reopens a settled question. Needs a reviewer API key. */
@@ -348,7 +356,7 @@ export class Client {
     return this.#read("/v1/predicates", query, options);
   }
 
-  /** The settled questions. */
+  /** The settled questions. With `ends_before`, only those whose `valid_until` is that time or earlier. */
   decisions(query?: Query<"/v1/decisions">, options?: CallOptions): Promise<Answer<"/v1/decisions">> {
     return this.#read("/v1/decisions", query, options);
   }

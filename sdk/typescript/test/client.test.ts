@@ -92,6 +92,15 @@ test("questions are settled and reopened", async () => {
   );
   await db.settle({ ...question, value: 1, also: [{ value: 2 }, { value: 3, denied: true }], reason: "a list" });
   assert.equal((await db.answer(question)).text, "1, 2, not 3");
+
+  const end = new Date("2090-03-01");
+  for (const valid_until of [end, "2090-03", end.getTime() / 1000]) {
+    await db.settle({ ...late, reason: `until ${valid_until}`, valid_until });
+    assert.equal((await db.answer(question)).settled?.valid_until, end.getTime() / 1000);
+  }
+  await assert.rejects(db.settle({ ...late, valid_until: new Date("soon") }), { code: "invalid_field" });
+  assert.equal((await db.decisions({ ends_before: "2090-04" })).decisions.length, 1);
+  assert.equal((await db.decisions({ ends_before: "2090-02" })).decisions.length, 0);
 });
 
 test("things are found without their names", async () => {

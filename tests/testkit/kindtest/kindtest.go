@@ -147,6 +147,7 @@ func Examples() []Example {
 	s.add("a decision", &assertion.Settlement{Subject: "team/loft", Predicate: "rent", Value: new(number(700)), Reason: "the lease"})
 	s.add("a decision without claims", &assertion.Settlements{Reason: "smaller than " + Mentioned,
 		Decisions: []assertion.ConditionalSettlement{{Subject: "team/garret", Predicate: "size", Value: new(number(8))}}})
+	s.add("a decision with an end", &assertion.Settlement{Subject: "team/garret", Predicate: "size", Value: new(number(9)), ValidUntil: 4_000_000_000, Reason: "until it is measured"})
 	s.add("a reopening", &assertion.Settlement{Subject: "team/loft", Predicate: "rent", Reason: "in doubt"})
 
 	s.add("an alias", &assertion.Alias{Name: "team/attic", Canonical: "team/loft"})

@@ -44,6 +44,7 @@ var operations = []struct {
 	{"decision", 5, (*History).decide},
 	{"conditional decision", 2, (*History).decideIf},
 	{"decision without basis", 2, (*History).decideWithoutBasis},
+	{"decision with an end", 3, (*History).decideUntil},
 	{"relapse", 2, (*History).relapse},
 	{"shortened period", 3, (*History).shorten},
 	{"import", 2, (*History).listInImport},
@@ -297,6 +298,18 @@ func (h *History) decideIf() {
 	last := h.lastDecisions[assertion.Question{Subject: s.Subject, Predicate: s.Predicate}]
 	h.Note("%s, if the last decision is %d", words, last)
 	h.decided(s, h.driver.Decide(s.If(last)))
+}
+
+// decideUntil is off where periods are, since it too changes an answer without a write.
+func (h *History) decideUntil() {
+	s, words := h.settlement()
+	if h.weights["period"] == 0 || s.Value == nil {
+		return
+	}
+
+	s.ValidUntil = h.now() + Pick[uint64](h.Random, 1, 2, 4, 1000)*h.Profile.Span
+	h.Note("%s, until %d", words, s.ValidUntil)
+	h.decided(s, h.driver.Decide(s))
 }
 
 // decideWithoutBasis decides as versions before 0.4 did.

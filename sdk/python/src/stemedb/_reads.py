@@ -8,6 +8,7 @@ import warnings
 from collections.abc import AsyncGenerator, Callable, Coroutine, Iterable, Mapping, Sequence
 from contextlib import aclosing
 from dataclasses import replace
+from datetime import date
 from pathlib import Path
 from typing import Any, Literal, Unpack, cast
 
@@ -411,12 +412,19 @@ class Reads:
         self,
         after: tuple[str, str] | None = None,
         limit: int | None = None,
+        *,
+        ends_before: date | str | int | None = None,
         **options: Unpack[Consistency],
     ) -> types.DecisionsResponse:
-        """Return the settled questions after a subject and predicate."""
+        """Return the settled questions after a subject and predicate.
+
+        With `ends_before`, only those whose `valid_until` is that time or earlier.
+        """
         subject, predicate = after or (None, None)
         query = {"after_subject": subject, "after_predicate": predicate, "limit": limit}
-        return await self._get(types.DecisionsResponse, "/v1/decisions", options, **query)
+        return await self._get(
+            types.DecisionsResponse, "/v1/decisions", options, ends_before=ends_before, **query
+        )
 
     async def decision_history(
         self,

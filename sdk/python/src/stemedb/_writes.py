@@ -3,12 +3,13 @@
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from datetime import date
 from typing import Any, cast
 
 from . import _batch, _condition, _correction, _scalars
 from ._http import Call, encode_json, read_json, segment
 from ._reads import Reads
-from .claim import Claim, source_hash
+from .claim import Claim, bound_of, source_hash
 from .entries import Entry, Supersession, Vote
 from .errors import APIError
 from .keys import Key
@@ -157,12 +158,16 @@ class Writes(Reads):
         denied: bool = False,
         also: Iterable[Value] = (),
         also_denied: Iterable[Value] = (),
+        valid_until: date | str | int | None = None,
     ) -> AssertResponse:
         """Settle a question, with hashes of claims as evidence. Needs a reviewer's API key.
 
         `value` and `also` are the whole answer. If the predicate has many values, they are
         accepted and the others are left as they are. `denied` denies `value` instead, and
         `also_denied` further values.
+
+        From `valid_until` on, the question is open again. It is read as for a claim, or is the
+        Unix seconds that an answer has shown. A decision on a list cannot end.
 
         With the `last_decision` of the answer that you saw, which is 0 for none, the decision is
         refused with the code `decision_outdated` if somebody has decided since. With that answer's
@@ -180,6 +185,8 @@ class Writes(Reads):
         others += [{"value": object_of(each), "denied": True} for each in also_denied]
         if denied or others:
             body.update(denied=denied, also=others)
+        if valid_until is not None:
+            body["valid_until"] = bound_of(valid_until, "valid_until")
         return await self._decide(body, last_decision, unchanged_since)
 
     async def reopen(

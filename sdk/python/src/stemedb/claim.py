@@ -204,13 +204,17 @@ class Claim:
         return f"<Claim {self.hash[:12]}: {self.subject!r} {self.predicate!r} {self.value!r}>"
 
 
+def bound_of(value: object, field: str) -> object:
+    """Write a date or a time as the bound of a period. Any other value stays as it is."""
+    value = _normalize.zoned(value, field)
+    if isinstance(value, datetime) and value.tzinfo is None:
+        return value.isoformat() + "Z"
+    return value.isoformat() if isinstance(value, date) else value
+
+
 def _move_qualifiers_to_metadata(fields: dict[str, Any]) -> None:
     for name in ("valid_from", "valid_until", "denies"):
-        qualifier = _normalize.zoned(fields.pop(name, None), name)
-        if isinstance(qualifier, datetime) and qualifier.tzinfo is None:
-            qualifier = qualifier.isoformat() + "Z"
-        elif isinstance(qualifier, date):
-            qualifier = qualifier.isoformat()
+        qualifier = bound_of(fields.pop(name, None), name)
         if qualifier:
             fields["source_metadata"] = {**fields.get("source_metadata", {}), name: qualifier}
 

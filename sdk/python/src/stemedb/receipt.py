@@ -1,5 +1,6 @@
 """Offline verification of receipts (docs/use/receipts.md)."""
 
+import math
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -55,13 +56,16 @@ def verify_receipt(
 
 def _verify(receipt: Mapping[str, Any], trusted: set[str]) -> ReceiptReport:
     statement, evidence, node_key = receipt["statement"], receipt["evidence"], receipt["node_key"]
-    if statement["version"] not in (1, 2, 3, 4, 5, 6, 7, 8):
+    if statement["version"] not in (1, 2, 3, 4, 5, 6, 7, 8, 9):
         raise ValueError("its version is unknown; upgrade this package")
     if node_key not in trusted:
         raise ValueError("it is not signed with one of the given node keys")
     verify_signature(node_key, _digest(_STATEMENT_CONTEXT, statement), receipt["signature"])
     if _digest(_EVIDENCE_CONTEXT, evidence).hex() != statement["evidence_hash"]:
         raise ValueError("the evidence does not match the statement")
+
+    if statement.get("settled", {}).get("valid_until", math.inf) <= statement["at"]:
+        raise ValueError("its decision has ended by the time of the answer")
 
     successions = evidence.get("successions", ())
     for succession in successions:

@@ -58,7 +58,7 @@ export async function verifyReceipt(receipt: Receipt, nodeKeys: NodeKeys): Promi
 async function checkStatement({ statement, evidence, node_key, signature }: Receipt, nodeKeys: NodeKeys) {
   check(nodeKeys, "pass the keys of the cluster's nodes, from client.nodeKeys()");
   check(
-    [1, 2, 3, 4, 5, 6, 7, 8].includes(statement.version),
+    [1, 2, 3, 4, 5, 6, 7, 8, 9].includes(statement.version),
     `version ${statement.version} is unknown; a newer SDK may know it`,
   );
   if ("cluster_id" in nodeKeys) check(nodeKeys.cluster_id === statement.cluster_id, "it is from another cluster");
@@ -66,6 +66,7 @@ async function checkStatement({ statement, evidence, node_key, signature }: Rece
   check(trusted.includes(node_key), `${node_key} is not a key of the cluster's nodes`);
   await verifySignature(node_key, hexToBytes(digest(STATEMENT_CONTEXT, statement)), signature);
   check(digest(EVIDENCE_CONTEXT, evidence) === statement.evidence_hash, "the evidence is not what the statement names");
+  check(statement.at < (statement.settled?.valid_until ?? Infinity), "its decision has ended by the time of the answer");
   for (const scores of ["trust", "truth"] as const) {
     const named = /[^0]/.test(statement[`${scores}_hash`] ?? "");
     check(named === Boolean(evidence[scores]), `only one of statement and evidence has ${scores} scores`);
