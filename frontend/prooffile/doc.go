@@ -9,7 +9,7 @@
 //     is the source_hash of a claim.
 //   - It has no script and loads nothing. Users' text is escaped, with invisible characters spelt out.
 //   - The output of a released version never changes, or proofs that people have kept would fail.
-//     v1.go and v1.html therefore borrow no wording from other packages, and testdata has a golden
-//     file. Another look is another version beside them.
+//     The versions therefore borrow no wording from other packages, and testdata has a golden file of
+//     each. Another look is another version beside them, and the rules of a receipt say which one it gets.
 //   - Line endings and a byte-order mark do not count, because mail and git change them.
 package prooffile

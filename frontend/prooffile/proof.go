@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/load/bodies"
+	"github.com/stemedb/stemedb/lens"
 )
 
 // ErrAltered means that a file is not the proof of the receipt in it.
@@ -70,11 +71,19 @@ func Make(ctx context.Context, node Claims, answer *v1.AnswerResponse) ([]byte, 
 		return nil, fmt.Errorf("encode the receipt: %w", err)
 	}
 	// The file is made from what Verify will read, and never from a receipt that it would refuse.
-	read, _, err := open(raw.Bytes())
+	read, report, err := open(raw.Bytes())
 	if err != nil {
 		return nil, err
 	}
-	return renderV1(read, raw.Bytes())
+	return render(read, report, raw.Bytes())
+}
+
+// render goes by the receipt's rules and not by the version in a file, so that nobody can hide an end behind the first template.
+func render(c *content, report *receipt.Report, raw []byte) ([]byte, error) {
+	if c.Receipt.Statement.Version < lens.RulesV9 {
+		return renderV1(c, raw)
+	}
+	return renderV2(c, report.Resolution.Judgement, raw)
 }
 
 func open(raw []byte) (*content, *receipt.Report, error) {
@@ -115,7 +124,7 @@ func Verify(file []byte) (*v1.Receipt, *receipt.Report, error) {
 	if found == nil {
 		return nil, nil, fmt.Errorf("%w, or a program has rewritten it: use the HTML file as it was downloaded", ErrNoProof)
 	}
-	if found[1] != "1" {
+	if found[1] != "1" && found[1] != "2" {
 		return nil, nil, fmt.Errorf("the proof is of version %s, which is not known here: check it with a newer StemeDB", found[1])
 	}
 	raw, err := base64.StdEncoding.DecodeString(found[2])
@@ -126,7 +135,7 @@ func Verify(file []byte) (*v1.Receipt, *receipt.Report, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	signed, err := renderV1(c, raw)
+	signed, err := render(c, report, raw)
 	if err == nil {
 		err = difference(given, normal(signed))
 	}

@@ -22,11 +22,11 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-var update = flag.Bool("update", false, "write testdata/v1.html anew, which is wrong once version 1 is released")
+var update = flag.Bool("update", false, "write testdata/v2.html anew, which is wrong once version 2 is released")
 
 const (
 	at     = 1_780_000_000
-	golden = "testdata/v1.html"
+	golden = "testdata/v2.html"
 )
 
 // registry has the registered titles of the sources of claims.
@@ -43,8 +43,12 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// example is a settled question. quote is cited by one of its claims.
+// example is a question that is settled for a month. quote is cited by one of its claims.
 func example(quote string) (*v1.AnswerResponse, registry) {
+	return exampleWith(quote, func(*lens.Rules, *v1.Settled) {})
+}
+
+func exampleWith(quote string, edit func(*lens.Rules, *v1.Settled)) (*v1.AnswerResponse, registry) {
 	var claims []*assertion.Claim
 	titles := registry{}
 	state := func(source, title string, value float64, class assertion.SourceClass, days uint64, metadata map[string]any) {
@@ -68,9 +72,12 @@ func example(quote string) (*v1.AnswerResponse, registry) {
 	state("pilot", "pilot", 9, assertion.Expert, 20, map[string]any{"denies": true})
 	slices.SortFunc(claims, assertion.NewestFirst)
 
-	settled := &v1.Settled{Value: assertion.Number(12.5), Reason: "The survey followed the dredging.", By: "Ada", Authority: "k7", At: at, LogIndex: 8}
-	in := lens.Weigh("North Quay", "depth", claims, at, lens.Grouping{}, lens.Rules{
-		Description: &assertion.Schema{Name: "depth", Unit: "m"}, Decision: &lens.Decision{Value: settled.Value, Index: settled.LogIndex}})
+	settled := &v1.Settled{Value: assertion.Number(12.5), Reason: "The survey followed the dredging.", By: "Ada", Authority: "k7", At: at, LogIndex: 8,
+		ValidUntil: 1_782_864_000}
+	rules := lens.Rules{Description: &assertion.Schema{Name: "depth", Unit: "m"}, Decision: &lens.Decision{Value: settled.Value, Index: settled.LogIndex}}
+	edit(&rules, settled)
+
+	in := lens.Weigh("North Quay", "depth", claims, at, lens.Grouping{}, rules)
 	l := must(lens.Parse("skeptic"))
 	signed := must(receipt.Make(in, l, must(l.Resolve(in)), receipt.State{ClusterID: "example", Index: 9, CommittedAt: at, Settled: settled}, nil,
 		func(message []byte) (assertion.AgentID, assertion.SignatureBytes) {
@@ -90,15 +97,57 @@ func TestAProofOfAnEarlierReleaseStillHolds(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, _, err := Verify(must(os.ReadFile(golden))); err != nil {
-		t.Fatalf("proofs that people have kept would fail: %v", err)
+	for _, path := range []string{"testdata/v1.html", golden} {
+		if _, _, err := Verify(must(os.ReadFile(path))); err != nil {
+			t.Errorf("proofs like %s that people have kept would fail: %v", path, err)
+		}
+	}
+}
+
+func TestAProofNamesTheStandingRuleThatChoseItsAnswer(t *testing.T) {
+	for name, c := range map[string]struct {
+		schema  assertion.Schema
+		decided bool
+		want    string
+	}{
+		"no rule":              {assertion.Schema{}, false, ""},
+		"a source":             {assertion.Schema{Prefer: []string{"nobody", "Harbour survey"}}, false, "<bdi>Harbour survey</bdi></b>, which gives this answer.</p>"},
+		"a source by its hash": {assertion.Schema{Prefer: []string{client.SourceHash("Harbour survey").String()}}, false, "source <b><bdi>Harbour survey<"},
+		"an outvoted source":   {assertion.Schema{Prefer: []string{"forum"}}, false, "The evidence alone would give another one."},
+		"a silent source":      {assertion.Schema{Prefer: []string{"nobody"}}, false, ""},
+		"a lens":               {assertion.Schema{Lens: "skeptic"}, false, "chooses the lens <b><bdi>skeptic<"},
+		"a decision instead":   {assertion.Schema{Prefer: []string{"forum"}, Lens: "skeptic"}, true, ""},
+	} {
+		answer, titles := exampleWith("Dredged", func(rules *lens.Rules, _ *v1.Settled) {
+			rules.Description.Prefer, rules.Description.Lens = c.schema.Prefer, c.schema.Lens
+			if !c.decided {
+				rules.Decision = nil
+			}
+		})
+
+		file := string(must(Make(t.Context(), titles, answer)))
+		if !strings.Contains(file, c.want) || strings.Contains(file, "standing rule") != (c.want != "") {
+			t.Errorf("%s: want %q in %s", name, c.want, file[strings.Index(file, "<main>"):strings.Index(file, "<table>")])
+		}
+	}
+}
+
+func TestNoProofHasADecisionThatDoesNotCount(t *testing.T) {
+	for name, edit := range map[string]func(*lens.Rules, *v1.Settled){
+		"it has ended":          func(_ *lens.Rules, settled *v1.Settled) { settled.ValidUntil = at },
+		"the rules know no end": func(rules *lens.Rules, _ *v1.Settled) { rules.Version = lens.RulesV8 },
+	} {
+		answer, titles := exampleWith("Dredged", edit)
+		if _, err := Make(t.Context(), titles, answer); !errors.Is(err, receipt.ErrInvalid) {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }
 
 func TestAProofShowsWhatIsSignedAndNothingElse(t *testing.T) {
 	file := made("<script>x()</script>\u202e\r\n")
 	for _, want := range []string{">12.5 m<", ">Settled<", "followed the dredging", ">Harbour survey<", ">Chart 2171<", ">not 9 m<",
-		"holds from 1 Jan 2026", "has a later claim", "&lt;script&gt;x()&lt;/script&gt;[U&#43;202E]"} {
+		"until <b>1 Jul 2026</b>", "holds from 1 Jan 2026", "has a later claim", "&lt;script&gt;x()&lt;/script&gt;[U&#43;202E]"} {
 		if !strings.Contains(file, want) {
 			t.Errorf("the proof lacks %q", want)
 		}
@@ -138,6 +187,7 @@ func TestVerify(t *testing.T) {
 		"a second proof before it": {made("Silted") + file, ErrAltered},
 		"cut short":                {file[:len(file)-100], ErrNoProof},
 		"empty":                    {"", ErrNoProof},
+		"the first template":       {forged(func(*content) {}), ErrAltered},
 		"another decision":         {forged(func(c *content) { c.Receipt.Statement.Settled.Reason = "Because" }), receipt.ErrInvalid},
 	} {
 		if _, _, err := Verify([]byte(test.file)); !errors.Is(err, test.want) {
@@ -147,7 +197,7 @@ func TestVerify(t *testing.T) {
 	if strings.Contains(forged(func(c *content) { c.SourceNames = []string{"Ministry"} }), "Ministry") {
 		t.Error("a name that is no source's is shown")
 	}
-	if _, _, err := Verify([]byte(replace(`data-version="1"`, `data-version="2"`))); err == nil || !strings.Contains(err.Error(), "newer") {
+	if _, _, err := Verify([]byte(replace(`data-version="2"`, `data-version="3"`))); err == nil || !strings.Contains(err.Error(), "newer") {
 		t.Errorf("an unknown version: %v", err)
 	}
 }

@@ -61,7 +61,9 @@ var verdicts = map[string][2]string{
 	"none":          {"No answer", "No claim answers this question."},
 }
 
-func renderV1(c *content, raw []byte) ([]byte, error) {
+func renderV1(c *content, raw []byte) ([]byte, error) { return execute(v1Source, newPage(c, raw)) }
+
+func newPage(c *content, raw []byte) page {
 	s := &c.Receipt.Statement
 	p := page{ReceiptStatement: s, NodeKey: c.Receipt.NodeKey, Text: s.Answer.Text, Conditions: conditions(s), Values: valueGroups(c),
 		Word: cmp.Or(verdicts[s.Answer.Verdict][0], s.Answer.Verdict, s.Answer.Status), Meaning: verdicts[s.Answer.Verdict][1]}
@@ -88,12 +90,15 @@ func renderV1(c *content, raw []byte) ([]byte, error) {
 	const lineLength = 76
 	lines := slices.Collect(slices.Chunk(base64.StdEncoding.AppendEncode(nil, raw), lineLength))
 	p.Embedded = template.HTML(bytes.Join(lines, []byte("\n"))) //nolint:gosec // base64 has no markup, and + must stay as it is
+	return p
+}
 
+func execute(source string, data any) ([]byte, error) {
 	t, err := template.New("").Funcs(template.FuncMap{"text": visible, "day": day, "moment": moment, "short": short}).
-		Parse(strings.ReplaceAll(v1Source, "\r\n", "\n"))
+		Parse(strings.ReplaceAll(source, "\r\n", "\n"))
 	var out bytes.Buffer
 	if err == nil {
-		err = t.Execute(&out, p)
+		err = t.Execute(&out, data)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("write the proof: %w", err)
