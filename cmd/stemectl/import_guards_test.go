@@ -263,8 +263,8 @@ func TestAReviewerLoadsAliasesAndDescriptionsAllAtOnce(t *testing.T) {
 		t.Errorf("the load warns, or offers an undo that it has not recorded:\n%s", out)
 	}
 	n.file("job.yaml", sources)
-	n.run(secret, load, shell.ExitOK, "(?s)no longer mentions.*description of beds.*alias .*Old Alder")
-	n.run(secret, load+" --prune", shell.ExitOK, "alias removed")
+	n.run(secret, load+" --allow-removals", shell.ExitOK, "(?s)alias removed: .*Old Alder.*no longer mentions.*description of beds")
+	n.run(secret, load+" --prune", shell.ExitOK, "beds")
 
 	// A reviewer can neither stage a claim, nor publish or discard the stage of another key.
 	_, writer := as(assertion.RoleWrite)

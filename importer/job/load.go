@@ -172,11 +172,14 @@ func (l *load) compare(ctx context.Context) (err error) {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("source %s: %s", table.Name(s.Name), warning))
 		}
 	}
-	if err := cmp.Or(l.findLeftSources(ctx), l.checkAliasRemovals(), l.findOtherRules(ctx), l.checkOverlaps(ctx), l.checkPreferred(ctx), l.checkRetracted(ctx)); err != nil {
+	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkOverlaps(ctx), l.checkPreferred(ctx), l.checkRetracted(ctx)); err != nil {
 		return err
 	}
 	r.Changed = r.Changed || l.options.Prune && len(l.owned) > 0
 	if err := l.checkRights(ctx); err != nil {
+		return err
+	}
+	if err := l.checkAliasRemovals(); err != nil {
 		return err
 	}
 	if err := l.checkOutsideClaims(ctx); err != nil {

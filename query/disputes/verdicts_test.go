@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
@@ -117,7 +118,7 @@ func TestADisputeIsQueuedAgainWhenItsDecisionEnds(t *testing.T) {
 		waiting, settled, singleSource int
 	}{{end - 1, 0, 3, 0}, {end, 1, 0, 1}} {
 		f.Options.At = c.at
-		queue := querytest.Run(f.Fixture, f.tracker.Conflicts, disputes.ConflictsRequest{OmitSettled: true, Window: paging.Window{Limit: 10}})
+		queue := querytest.Run(f.Fixture, f.tracker.Conflicts, disputes.ConflictsRequest{OmitSettled: true, Limit: 10})
 
 		counts := f.verdicts("")
 		if queue.Total != c.waiting || counts["city settled"] != c.settled || counts["city single_source"] != c.singleSource {

@@ -191,3 +191,14 @@ func TestAPeriodIsComparedWithTheStateBeforeItsFirstDay(t *testing.T) {
 		}
 	}
 }
+
+func TestTheEndOfADecisionIsReadAndWritten(t *testing.T) {
+	for typed, want := range map[string]string{
+		"2090": " until 2090-01-01", "March 2090": " until 2090-03-01", "2090-03-01T12:00:00+02:00": " until 2090-03-01T10:00:00Z", "1969": "", "soon": "",
+	} {
+		end, err := ParseDecisionEnd(typed, now)
+		if got := Until(end); got != want || (err == nil) != (want != "") {
+			t.Errorf("%q gives %q and %v, want %q", typed, got, err, want)
+		}
+	}
+}
