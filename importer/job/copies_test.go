@@ -63,11 +63,12 @@ func TestACopyFindsItsOriginalUnderOtherNames(t *testing.T) {
 	s := newSite(t)
 	s.setAlias("stored", "W-2")
 	s.load(aliasJob("left>W-3"))
+	s.options.AllowRemovals = true // that alias leaves the job, and so leads to no original
 	s.write("atlas.csv", "well,deep\nlisted,1\nstored,2\nleft,3\n")
 	text := "sources:\n  atlas: {file: atlas.csv, copies: survey, mapping: {subject_column: well, value_columns: [deep]}}\n" + s.source("survey", "W-1,1 W-2,2 W-3,3", "") +
 		"predicates: {depth: {aliases: deep}}\n" + aliasJob("listed>W-1")
 	s.load(text)
-	s.equal("the copy", s.derivations("atlas"), []string{"left=3 from [W-3=3]", "listed=1 from [W-1=1]", "stored=2 from [W-2=2]"})
+	s.equal("the copy", s.derivations("atlas"), []string{"left=3 from []", "listed=1 from [W-1=1]", "stored=2 from [W-2=2]"})
 }
 
 // The keyring remembers unchanged files, so that they are not compared again. That must not hide what they depend on.
