@@ -76,7 +76,6 @@ func (l *load) readOwned(ctx context.Context) (err error) {
 	if l.transaction.Job, err = l.id(l.report.DryRun); err != nil {
 		return err
 	}
-	left := &l.report.Leftovers
 	l.transaction.Owned = map[assertion.Hash]bool{}
 	for record, err := range l.node.ImportRecords(ctx, l.transaction.Job) {
 		if err != nil {
