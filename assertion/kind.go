@@ -140,6 +140,9 @@ const looseCodeFormat uint16 = 8
 // under the condition Admission.DescribedBefore.
 const SchemaChangeFormat uint16 = 11
 
+// orderedFormat is the cluster version from which on a description may set Ordered.
+const orderedFormat uint16 = 12
+
 // FormatOf is the cluster version from which on the log may hold an entry: members of a
 // cluster that writes a lower one may not understand it.
 func FormatOf(e Entry) uint16 {
@@ -218,6 +221,9 @@ func FormatOf(e Entry) uint16 {
 			return ValueAliasFormat
 		}
 	case *Schema:
+		if e.Ordered {
+			return orderedFormat
+		}
 		if len(e.Allow) > 0 {
 			return SchemaChangeFormat
 		}

@@ -113,6 +113,9 @@ type Schema struct {
 	//
 	// See measure.Checker.
 	Allow []string `json:"allow,omitempty" constraint:"maxItems=300,minLength=1"`
+	// Ordered says that Allow lists plain values from the lowest to the highest, as in LOW, MEDIUM, HIGH.
+	// Conditions and sorting follow that order. It changes no answer.
+	Ordered bool `json:"ordered,omitempty"`
 	// Prefer are sources, by name or hash, of which the first that answers a question gives its
 	// value. They stay if a write leaves the field out, and an empty list
 	// clears them.
@@ -148,6 +151,7 @@ func DecodeSchemaJSON(b []byte) (*Schema, error) {
 			{"loose_text", false, readBool(&p.LooseText)},
 			{"rivals_within", false, readString(&p.RivalsWithin)},
 			{"allow", false, readList(&p.Allow, readString)},
+			{"ordered", false, readBool(&p.Ordered)},
 			{"prefer", false, p.readPrefer},
 			{"lens", false, p.readLens},
 			{"removed", false, readBool(&p.Removed)},
@@ -261,6 +265,10 @@ func (p *Schema) Validate() error {
 
 // validateAllow leaves it to package lens/measure whether the values fit the type.
 func (p *Schema) validateAllow() error {
+	if p.Ordered && len(p.Allow) == 0 {
+		return &Error{Code: CodePredicateInvalid, Field: "ordered",
+			Detail: "only allowed values can have an order", Fix: "list them in allow from the lowest to the highest, as in LOW, MEDIUM, HIGH"}
+	}
 	if len(p.Allow) > maxAllowed {
 		return &Error{Code: CodePredicateInvalid, Field: "allow",
 			Detail: fmt.Sprintf("%d values, more than %d", len(p.Allow), maxAllowed), Fix: "give a range, or check the values in your program"}
@@ -317,7 +325,7 @@ func validTolerance(s string) bool {
 func (p *Schema) Has(name string) bool { return name == p.Name || slices.Contains(p.Aliases, name) }
 
 // MarshalBinary returns the record, the array of the fields in the order of the
-// type, except that Changes, LooseText, RivalsWithin, Lens, Prefer and Allow come last, and only up to the
+// type, except that Changes, LooseText, RivalsWithin, Lens, Prefer, Allow and Ordered come last, and only up to the
 // last one that is set, so that other records are those of earlier versions. Before Allow, a Prefer that is
 // left out is null. The error is always nil.
 func (p *Schema) MarshalBinary() ([]byte, error) {
@@ -351,8 +359,10 @@ func (p *Schema) MarshalBinary() ([]byte, error) {
 			b = appendText(b, p.Lens)
 		case 4:
 			b = appendTextsOrNull(b, p.Prefer)
-		default:
+		case 5:
 			b = appendTextsOrNull(b, p.Allow)
+		default:
+			b = appendBool(b, p.Ordered)
 		}
 	}
 	return b, nil
@@ -384,7 +394,7 @@ func (r *cborReader) textsOrNull(least, most int) []string {
 
 // optionalFields is how many of the optional fields the record has.
 func (p *Schema) optionalFields() (n int) {
-	for i, set := range [...]bool{p.Changes, p.LooseText, p.RivalsWithin != "", p.Lens != "", p.Prefer != nil, len(p.Allow) > 0} {
+	for i, set := range [...]bool{p.Changes, p.LooseText, p.RivalsWithin != "", p.Lens != "", p.Prefer != nil, len(p.Allow) > 0, p.Ordered} {
 		if set {
 			n = i + 1
 		}
@@ -400,7 +410,7 @@ func (p *Schema) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	fields := r.array(predicateFields, predicateFields+6)
+	fields := r.array(predicateFields, predicateFields+7)
 	decoded.Name = r.text()
 	decoded.Description = r.text()
 	for i := range r.array(0, maxPredicateAliases) {
@@ -429,8 +439,10 @@ func (p *Schema) UnmarshalBinary(b []byte) error {
 			decoded.Lens = r.text()
 		case 4:
 			decoded.Prefer = r.textsOrNull(0, maxPreferred)
-		default:
+		case 5:
 			decoded.Allow = r.textsOrNull(1, maxAllowed)
+		default:
+			decoded.Ordered = r.bool()
 		}
 	}
 	if fields > predicateFields+decoded.optionalFields() {

@@ -2,6 +2,7 @@ package assertion_test
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -29,5 +30,28 @@ func TestAllowedValuesAndTheConditionOfASchemaSurviveTheLog(t *testing.T) {
 		if assertion.FormatOf(p) != 11 || assertion.FormatOf(sent) != 11 {
 			t.Error("a node of cluster version 10 would get what it cannot read")
 		}
+	}
+}
+
+func TestOrderedValuesNeedVersion12AndChangeNoOtherRecord(t *testing.T) {
+	p := &assertion.Schema{Name: "grade", Values: assertion.ValuesOne, Allow: []string{"B", "A"}}
+	plain, _ := p.MarshalBinary()
+	if want := "\x91egrade`\x80``cone``\xf4`\xf4\xf4\xf4``\xf6\x82aBaA"; !strings.HasSuffix(string(plain), want) {
+		t.Errorf("without an order, the record is %q", plain)
+	}
+
+	p.Ordered = true
+	ordered, _ := p.MarshalBinary()
+	var got assertion.Schema
+	if err := got.UnmarshalBinary(ordered); err != nil || !reflect.DeepEqual(&got, p) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	if format := assertion.FormatOf(&assertion.Admitted{Entry: p, Admission: assertion.Admission{DescribedBefore: 7}}); format != 12 {
+		t.Errorf("it is written from cluster version %d on", format)
+	}
+
+	p.Allow = nil
+	if p.Validate() == nil {
+		t.Error("an order without values is valid")
 	}
 }

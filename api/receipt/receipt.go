@@ -244,13 +244,13 @@ func digest(context string, v any) (h assertion.Hash, err error) {
 	return h, nil
 }
 
-// withoutAllow leaves out the allowed values, on which no answer depends. The description may be nil.
+// withoutAllow leaves out the allowed values and their order, on which no answer depends. The description may be nil.
 func withoutAllow(d *assertion.Schema) *assertion.Schema {
 	if d == nil || d.Allow == nil {
 		return d
 	}
 
 	plain := *d
-	plain.Allow = nil
+	plain.Allow, plain.Ordered = nil, false
 	return &plain
 }

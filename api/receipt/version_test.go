@@ -7,6 +7,18 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
+func TestAReceiptLeavesOutTheOrderOfValues(t *testing.T) {
+	claims := []*assertion.Claim{claim(t, 1, "ann", assertion.Text("oak"), 0)}
+	first := claims[0]
+	schema := &assertion.Schema{Name: first.Predicate, Values: assertion.ValuesOne, Allow: []string{"ash", "oak"}, Ordered: true}
+	in := lens.Weigh(first.Subject, first.Predicate, claims, first.Timestamp, lens.Grouping{}, lens.Rules{Description: schema})
+
+	r := travelled(t, makeOf(t, in, claims, nil, "skeptic").receipt)
+	if _, err := Verify(r); err != nil || r.Statement.Description.Ordered || !schema.Ordered {
+		t.Errorf("the receipt has the schema %+v: %v", r.Statement.Description, err)
+	}
+}
+
 func TestAReceiptNamesTheRulesThatMadeIt(t *testing.T) {
 	claims := []*assertion.Claim{claim(t, 1, "ann", assertion.Text("oak"), 0), claim(t, 2, "bob", assertion.Text("ash"), 0)}
 	first := claims[0]

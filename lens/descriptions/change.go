@@ -93,6 +93,9 @@ func Apply(name string, fields Fields, read func(name string) (*v1.Predicate, er
 	}
 
 	dropUnfitting(p, base, fields)
+	if _, named := fields["ordered"]; !named && p.Allow == nil {
+		p.Ordered = false
+	}
 	return p, explainConflict(p.Validate(), asked)
 }
 
@@ -102,7 +105,7 @@ func CheckChange(name string, fields Fields) error {
 	for _, kind := range []assertion.ValueType{assertion.TypeNumber, assertion.TypeDate, ""} {
 		_, err = Apply(name, fields, func(name string) (*v1.Predicate, error) {
 			_, hasWindow := fields["rivals_within"]
-			return &v1.Predicate{Name: name, Description: &assertion.Schema{Name: name, Type: kind, Changes: hasWindow}}, nil
+			return &v1.Predicate{Name: name, Description: &assertion.Schema{Name: name, Type: kind, Changes: hasWindow, Allow: []string{"2000"}}}, nil
 		})
 		if err == nil {
 			return nil

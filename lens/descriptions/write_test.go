@@ -24,7 +24,7 @@ func schema(t *testing.T, text string) *assertion.Schema {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "aliases", "prefer", "allow":
 			fields[key] = strings.Fields(strings.ReplaceAll(value, ",", " "))
-		case "removed", "changes", "loose_text":
+		case "removed", "changes", "loose_text", "ordered":
 			fields[key] = true
 		default:
 			fields[key] = value

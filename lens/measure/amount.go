@@ -122,7 +122,7 @@ func (p *parser) isAmount(mantissa, rest string) bool {
 	}
 	if p.money { // 1.200 EUR is a thousand times more in Berlin than in Dublin
 		factor, _ := cutMultiplier(rest, true)
-		return p.comma || factor != 1 || strings.Count(mantissa, ".") != 1 || !groups(mantissa, '.')
+		return p.comma || p.point || factor != 1 || strings.Count(mantissa, ".") != 1 || !groups(mantissa, '.')
 	}
 	// Letters directly after a number often make a code (4K, 12A, 63IN, 8G3) or a decade.
 	switch word := rest[:letters(rest)]; {
@@ -173,4 +173,29 @@ func (r *Reader) UnitOf(v assertion.ObjectValue) string {
 		return ""
 	}
 	return p.symbol
+}
+
+// IsCount reports whether the unit of a value is a word that no table has, as in 7,500 employees.
+func (r *Reader) IsCount(v assertion.ObjectValue) bool {
+	p := parser{Reader: r}
+	return p.plainValue(v).Unit != "" && p.count
+}
+
+// LooksLikeAmount reports whether a text begins with a number, or has a number and a currency. Such a text is meant as
+// an amount even if it cannot be read, as "7 MT" and "from $5 a day" are, and "call 555 0100" is not.
+func LooksLikeAmount(v assertion.ObjectValue) bool {
+	text, isText := v.Text()
+	if !isText || len(text) > maxText || !mayHaveNumber(text) {
+		return false
+	}
+
+	text = new(Reader).unhedged(tidy(text))
+	if _, currency := cutCurrency(text); currency != "" {
+		return true
+	}
+
+	for _, b := range bounds {
+		text, _ = cutWord(text, b.word)
+	}
+	return isDigit(strings.TrimLeft(text, " +-.,("), 0)
 }

@@ -33,11 +33,14 @@ func NewChecker(p *assertion.Schema) *Checker {
 	return c
 }
 
-// CheckAllow refuses a description that allows a value of another type, or whose bounds leave no value. The error is an
-// *assertion.Error with the code predicate_invalid.
+// CheckAllow refuses a description that allows a value of another type, whose bounds leave no value, or whose values
+// cannot have the order that it gives them. The error is an *assertion.Error with the code predicate_invalid.
 func CheckAllow(p *assertion.Schema) error {
-	_, err := newChecker(p)
-	return err
+	c, err := newChecker(p)
+	if err != nil {
+		return err
+	}
+	return c.checkOrder()
 }
 
 func newChecker(p *assertion.Schema) (c *Checker, err error) {
@@ -58,6 +61,8 @@ func newChecker(p *assertion.Schema) (c *Checker, err error) {
 
 		reading, isBound := c.readItem(item)
 		switch {
+		case p.Ordered && (c.reader.Unknown(assertion.Text(item)) || Says(assertion.Text(item), "none")):
+			c.allowed = append(c.allowed, reading) // a scale may begin with NONE, whatever its type
 		case c.reader.kind != "" && (reading.Type != c.reader.kind || reading.Unit != ""):
 			err = refuse(item, "is not of type "+c.typeText())
 		case !isBound:

@@ -57,8 +57,8 @@
 //     begins with + or 0 loses its spaces, hyphens and brackets. A code loses only its spaces, brackets and inner hyphens.
 //   - A value that is none of the type is read as a text.
 //
-// A Checker says which values a schema rules out, and CompareSchemas which ones a new schema would change. No answer
-// depends on either.
+// A Checker says which values a schema rules out, an Order how it ranks them, and CompareSchemas which ones a new schema
+// would change. No answer depends on these, nor on the readers of WithDecimalPoint, which serve conditions.
 //
 // The package is pure, and no text makes it panic or take long: one of more than
 // 128 bytes is no number and no date. A change of what a value reads as changes

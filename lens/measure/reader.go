@@ -86,6 +86,7 @@ type Reader struct {
 	unit      unit
 	hasUnit   bool
 	comma     bool
+	point     bool // a single point in a sum of money is a decimal one
 	dateOrder string
 	loose     bool
 	whole     bool // only whole numbers fit
@@ -180,6 +181,14 @@ func (r *Reader) Read(v assertion.ObjectValue) Reading {
 
 // DecimalComma reports whether 1,234 is read as a little more than one.
 func (r *Reader) DecimalComma() bool { return r.comma }
+
+// WithDecimalPoint returns a reader to which $3.459 is a little more than $3, unless the description has a decimal comma.
+// Other readers leave such a sum unread.
+func (r *Reader) WithDecimalPoint() *Reader {
+	decided := *r
+	decided.point = true
+	return &decided
+}
 
 // HasText reports whether the text of a value contains a part, apart from what makes no
 // difference between texts. A part without accents also finds a text that has some.
