@@ -115,9 +115,9 @@ func TestATableFileCanBeStrictAndExact(t *testing.T) {
 	prints(t, "exact", f.get("/v1/table?format=csv&exact_csv=true").Body.String(), "subject,floors\n@mill,2.5\n")
 	refused(t, f.get("/v1/table?format=csv&strict=true"), http.StatusBadRequest, v1.CodeInvalidParameter)
 
-	for _, format := range []string{"parquet", "xlsx"} {
+	for format, want := range map[string]string{"parquet": "[400 true 200]", "xlsx": "[200 false 200]"} {
 		misfit := f.get("/v1/table?format=" + format)
-		prints(t, format, []any{misfit.Code, strings.Contains(misfit.Body.String(), "CSV"), f.get("/v1/table?strict=false&format=" + format).Code}, "[400 true 200]")
+		prints(t, format, []any{misfit.Code, strings.Contains(misfit.Body.String(), "CSV"), f.get("/v1/table?strict=false&format=" + format).Code}, want)
 	}
 }
 

@@ -19,6 +19,9 @@ type Layout struct {
 
 func (f Format) hasTypes() bool { return f.Name != "csv" && f.Name != "ndjson" }
 
+// keepsMisfits reports whether a column can hold a value that is not of its type, as that of a workbook can.
+func (f Format) keepsMisfits() bool { return !f.hasTypes() || f.Name == "xlsx" }
+
 // Begin takes those columns of a table that a format has.
 func (l *Layout) Begin(header *v1.TableHeader, f Format) {
 	l.Columns = header.Columns
@@ -67,9 +70,9 @@ func (l *Layout) Check(r *v1.TableRow, f Format) error {
 			return &gaps.Loss{Detail: fmt.Sprintf("the history of %.80q of %.80q at that time has expired", c.Predicate, r.Subject),
 				Instead: "ask about a later time, such as " + from, Expired: true}
 		}
-		if cell.Typed != nil && cell.Typed.Misfit && f.hasTypes() {
+		if cell.Typed != nil && cell.Typed.Misfit && !f.keepsMisfits() {
 			return &gaps.Loss{Detail: fmt.Sprintf("%.80q of %.80q does not fit the type %s of the column %.80q", textOf(cell.Value), r.Subject, c.Type, c.Predicate),
-				Instead: "write CSV, which keeps it, correct the value or the schema"}
+				Instead: "write CSV or xlsx, which keep it, correct the value or the schema"}
 		}
 	}
 	return nil
@@ -80,7 +83,7 @@ func (l *Layout) Cells(r *v1.TableRow, f Format) []any {
 	cells := []any{r.Subject}
 	for _, c := range l.Columns {
 		cell := r.Cells[c.Predicate]
-		if cell.Typed != nil && f.hasTypes() {
+		if cell.Typed != nil && f.hasTypes() && !(cell.Typed.Misfit && f.keepsMisfits()) {
 			cell.Value = cell.Typed.Value
 			if cell.Typed.Timestamps != nil {
 				cell.Value = cell.Typed.Timestamps

@@ -149,14 +149,14 @@ COMMIT;
 
 func TestWorkbookHasDates(t *testing.T) {
 	out, _ := write(t, Format{Name: "xlsx"}, []v1.TableColumn{{Predicate: "2024-01-01", Type: "date"}, {Predicate: "any"}, {Predicate: "code", Type: "text"}},
-		[]any{"1970-01-02", "1900-03-01", "2024-03-05"}, []any{"1815-06-18", "soon", nil})
+		[]any{"1970-01-02", "1900-03-01", "2024-03-05"}, []any{"1815-06-18", "soon", nil}, []any{"when it is ready", nil, nil})
 	file, err := excelize.OpenReader(strings.NewReader(out))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for raw, want := range map[bool]string{
-		true:  "[[2024-01-01 any code] [25570 61 2024-03-05] [1815-06-18 soon]]",
-		false: "[[2024-01-01 any code] [1970-01-02 1900-03-01 2024-03-05] [1815-06-18 soon]]",
+		true:  "[[2024-01-01 any code] [25570 61 2024-03-05] [1815-06-18 soon] [when it is ready]]",
+		false: "[[2024-01-01 any code] [1970-01-02 1900-03-01 2024-03-05] [1815-06-18 soon] [when it is ready]]",
 	} {
 		if got, err := file.GetRows("Sheet1", excelize.Options{RawCellValue: raw}); err != nil || fmt.Sprint(got) != want {
 			t.Errorf("got %v (%v), want %s", got, err, want)
@@ -170,10 +170,13 @@ func TestOnlyFormatsWithTypesKeepToTheSchema(t *testing.T) {
 	row := &v1.TableRow{Subject: "a", Cells: map[string]v1.TableCell{
 		"depth": {Value: "deep", Typed: &v1.TypedValue{Misfit: true}}, "built": {Value: "5 March 2024", Typed: &v1.TypedValue{Value: "2024-03-05"}},
 	}}
-	for format, want := range map[string]string{"ndjson": "[a deep 5 March 2024]", "csv": "[a deep 5 March 2024]", "parquet": "[a <nil> 2024-03-05 <nil>]", "xlsx": "[a <nil> 2024-03-05 <nil>]"} {
+	for format, want := range map[string]string{"ndjson": "[a deep 5 March 2024]", "csv": "[a deep 5 March 2024]", "parquet": "[a <nil> 2024-03-05 <nil>]", "xlsx": "[a deep 2024-03-05 <nil>]"} {
 		layout.Begin(&v1.TableHeader{Columns: schema[:2], Schema: schema}, Format{Name: format})
 		if got := fmt.Sprint(layout.Cells(row, Format{Name: format})); got != want {
 			t.Errorf("%s has %s, want %s", format, got, want)
+		}
+		if loss := layout.Check(row, Format{Name: format}); (loss != nil) != (format == "parquet") {
+			t.Errorf("%s: %v", format, loss)
 		}
 	}
 }

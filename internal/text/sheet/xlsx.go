@@ -94,8 +94,8 @@ func (w *workbook) Row(cells ...any) error {
 // dateCell returns a text as a date if it is one. Only a column of dates has times of day.
 func (w *workbook) dateCell(c v1.TableColumn, text string) any {
 	const unixEpoch, daySeconds = 25569, 24 * 60 * 60 // the first is in the days of a spreadsheet
-	if c.Type == assertion.TypeDate && hasTime(text) {
-		return excelize.Cell{StyleID: w.timeStyle, Value: unixEpoch + float64(timeOf(text).UnixMicro())/1e6/daySeconds}
+	if moment, err := time.Parse(time.RFC3339Nano, text); err == nil && c.Type == assertion.TypeDate {
+		return excelize.Cell{StyleID: w.timeStyle, Value: unixEpoch + float64(moment.UnixMicro())/1e6/daySeconds}
 	}
 
 	day, err := time.Parse(time.DateOnly, text)
