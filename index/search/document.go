@@ -157,6 +157,9 @@ func (d *document) addValues(f *facts, reader *measure.Reader) {
 				low, high = n, n
 			}
 		}
+		if reading.Unit != "" && f.description != nil && f.description.Unit != "" { // it does not convert, so it fails every comparison
+			low, high = math.Inf(-1), math.Inf(1)
+		}
 		if low == high {
 			d.add(numberTerm(termNumber, f.Predicate, low))
 		} else {

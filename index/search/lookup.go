@@ -44,13 +44,15 @@ func (s *Snapshot) NearSubjects(name, prefix string, limit int) (subjects []stri
 type Range struct{ Low, High float64 }
 
 // ValueQuery selects questions by the values that are claimed or settled for them: one of
-// Folds, or one in Range. With neither, any value will do.
+// Folds or Names, or one in Range. With none of these, any value will do.
 type ValueQuery struct {
 	// Predicates are exact names; none is any.
 	Predicates    []string
 	SubjectPrefix string
 	// Folds are results of measure.Fold, or texts of a measure.Reading.
 	Folds []string
+	// Names are results of measure.Fold, in which a space, _ and - stand for each other.
+	Names []string
 	// Range narrows only together with Predicates.
 	Range *Range
 }
@@ -62,7 +64,7 @@ func (s *Snapshot) ByValue(q ValueQuery, limit int) (questions []assertion.Quest
 		if len(q.Predicates) > 0 {
 			docs.And(s.with(prefixed(termPredicate, q.Predicates)...))
 		}
-		if q.Range == nil && len(q.Folds) > 0 || q.Range != nil && len(q.Predicates) > 0 {
+		if q.Range == nil && len(q.Folds)+len(q.Names) > 0 || q.Range != nil && len(q.Predicates) > 0 {
 			docs.And(s.withValue(q))
 		}
 		questions = s.questions(docs, limit)
@@ -76,6 +78,9 @@ func (s *Snapshot) withValue(q ValueQuery) *roaring.Bitmap {
 	docs := roaring.AndNot(s.with(flagPartial), s.with(flagAllValues)) // the index may lack some of their values
 	for _, folded := range q.Folds {
 		docs.Or(s.with(termValue + bounded(folded)))
+	}
+	if len(q.Names) > 0 {
+		docs.Or(s.collect(spellingsOf(q.Names)))
 	}
 	if q.Range == nil {
 		return docs

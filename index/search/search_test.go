@@ -173,6 +173,26 @@ func TestLookups(t *testing.T) {
 	}
 }
 
+func TestALookupByNameTakesAnySeparator(t *testing.T) {
+	store, long := newStore(t), strings.Repeat("a-", maxTermBytes)
+	store.write(claim("1", "of", "CVE-2024-7"), claim("2", "of", "cve_2024 7"), claim("3", "of", "CVE-2024-70"), claim("4", "of", "CVE2024-7"),
+		claim("5", "of", "zinc"), claim("6", "of", strings.ReplaceAll(long, "-", "_")))
+
+	s := store.start(Config{}).current()
+	for name, want := range map[string]string{"cve-2024-7": "1 2", "cve 2024_70": "3", "cve-2024": "", "zinc": "5", long: "6"} {
+		questions, _, err := s.ByValue(ValueQuery{Predicates: []string{"of"}, Names: []string{name}}, 10)
+		var got []string
+		for _, q := range questions {
+			got = append(got, q.Subject)
+		}
+
+		slices.Sort(got)
+		if err != nil || strings.Join(got, " ") != want {
+			t.Errorf("%.20s: %q, %v; want %s", name, got, err, want)
+		}
+	}
+}
+
 func TestALookupByValueIncludesALargeQuestionOnlyIfValuesWereCut(t *testing.T) {
 	store := newStore(t)
 	denial := claim("device", "load", "overload")
