@@ -26,6 +26,8 @@ type FindQuery struct {
 	// "nausea_rate<20". The operators are : = != < <= > >= and ~ (contains). A predicate
 	// alone asks for any answer, and "class=[A, B]" for either value. "!price" keeps the
 	// subjects without a price; Find then needs another condition, and Table does not.
+	// Here and in Sort and Show, "advisory.severity" is the severity of the subject that
+	// advisory refers to, if that predicate has the type entity.
 	Where []string
 	// Sort is a predicate to sort by, descending with a leading "-".
 	Sort string
@@ -34,6 +36,9 @@ type FindQuery struct {
 	// After leaves out the subjects up to this name, which is NextAfter of the previous page. It cannot be
 	// combined with Sort.
 	After string
+	// Lenient is strict=false: a likely typing error in a predicate gives a note instead of an error, as a program needs
+	// that asks for "!blocked_by" before anything is blocked. A file of a table may then also lose values.
+	Lenient bool
 	// Query has the lens, a subject prefix, filters and paging. Leave Predicate empty.
 	Query
 }
@@ -51,6 +56,9 @@ func (c *Client) findValues(q FindQuery) url.Values {
 	}
 	if q.After != "" {
 		v.Set("after", q.After)
+	}
+	if q.Lenient {
+		v.Set("strict", "false")
 	}
 	return v
 }

@@ -210,6 +210,9 @@ func problemOf(endpoint string, resp *http.Response, body []byte) *Error {
 		if bytes.HasPrefix(body, []byte("Client sent an HTTP request to an HTTPS server")) { // as net/http answers
 			e.Fix = "this server uses TLS, so begin its URL with https://"
 		}
+		if resp.StatusCode == http.StatusRequestURITooLong || resp.StatusCode == http.StatusRequestHeaderFieldsTooLarge {
+			e.Fix = "the request is too long; split a long list over several requests"
+		}
 	}
 	e.Status = resp.StatusCode
 	return e

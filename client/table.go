@@ -39,6 +39,7 @@ type TableQuery struct {
 	// Strict makes the table fail at a cell that does not fit the described type of its column.
 	Strict bool
 	// AcceptLoss is strict=false: Rows and files go on although answers are expired or truncated, or cells do not fit.
+	// It includes Lenient.
 	AcceptLoss bool
 	// IDs adds a column SOURCE.id for each source whose records a job has matched.
 	IDs bool

@@ -161,7 +161,7 @@ func (s *Server) auditRead(c *call, index uint64, level cluster.Level, claims []
 	}
 	record := v1.AuditRecord{
 		Node: s.node(), AskedAt: s.now(), Path: c.Request().URL.Path, Query: auditlog.KeptQuery(c.Request().URL.Path, c.Request().URL.RawQuery),
-		Index: index, Consistency: level.String(), Claims: slices.Clone(claims), RequestID: c.id,
+		Index: index, Consistency: level.String(), Claims: slices.Clone(claims), RequestID: c.id, FollowedReferences: c.followedReferences,
 	}
 	who := ""
 	if c.agent != nil {

@@ -43,6 +43,8 @@ type call struct {
 	probe bool
 	// needsTurn says that the request has yet to wait in line; see AwaitTurn.
 	needsTurn bool
+	// followedReferences says that a read has a column which passes through a reference, for its audit record.
+	followedReferences bool
 	// failure is why the request counts as one of its sender although it is
 	// answered, 0 if it does not.
 	failure limits.Reason

@@ -27,16 +27,27 @@ func findRoute() route {
 			{in: inQuery, name: "where", schema: list, repeated: true, example: "nausea_rate<30",
 				description: "A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; " +
 					"or a predicate alone, for any answer. `class=[A, B]` accepts each listed value. A leading `!` keeps the subjects that fail the rest, " +
-					"as in `!price`, and needs another condition beside it. Repeat it for conditions that must all hold."},
+					"as in `!price`, and needs another condition beside it. Repeat it for conditions that must all hold. " + hopsDoc},
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
 				description: "A predicate to sort by, descending with a leading `-`. Put `+` before a predicate that begins with `-`. Default: by subject."},
 			{in: inQuery, name: "show", schema: list, repeated: true,
 				description: "A further predicate to answer for each match. May be repeated."},
-			subjectPrefixParam(), afterNameParam(),
+			subjectPrefixParam(), afterNameParam(), strictNamesParam(),
 		}, briefParams()),
 		answers: []answerDoc{{http.StatusOK, "The matches with their answers.", v1.MediaJSON, "FindResponse"}},
 		codes:   []string{v1.CodeUnknownLens, v1.CodeBadCursor},
 	})
+}
+
+// hopsDoc describes the names in where, show, sort and by.
+const hopsDoc = "Here and in `show` and `sort`, `advisory.severity` is the answer for `severity` of the subject that the answer for `advisory` " +
+	"refers to, if `advisory` has the type entity."
+
+// lenientDoc describes what strict=false does to those names.
+const lenientDoc = "False turns the refusal of a likely typing error in a predicate into a note."
+
+func strictNamesParam() paramDoc {
+	return paramDoc{in: inQuery, name: "strict", schema: `{"type":"boolean","default":true}`, example: "true", description: lenientDoc}
 }
 
 func parseFind(c *call) find.FindRequest {
@@ -54,6 +65,7 @@ func parseSelection(c *call, mostShown int) find.FindRequest {
 	filter := query.Under(c.subjectPrefix(), "")
 	q.narrow(&filter)
 	f := find.FindRequest{Ask: q.askOf(filter), Lens: q.lens(), Where: q.terms("where", v1.MaxFindConditions), Show: q.terms("show", mostShown)}
+	f.Lenient, f.OnHop = !q.flag("strict", true), func() { c.followedReferences = true }
 	for _, term := range q.terms("sort", 1) {
 		f.Sort, f.Descending = v1.ParseSort(term)
 		if f.Sort == "" {
@@ -93,7 +105,11 @@ func (q *queryString) terms(name string, most int) (terms []string) {
 	}
 	for _, term := range q.Values[name] {
 		term = strings.TrimSpace(term)
-		if term == "" || len(term) > maxConditionBytes || !utf8.ValidString(term) || strings.ContainsRune(term, 0) {
+		if len(term) > maxConditionBytes {
+			q.refuse(fault.Invalid(name, fmt.Sprintf("%.40q is too long: it has %d bytes, and may have %d", term, len(term), maxConditionBytes),
+				"shorten it; split a long list of values over several requests"))
+		}
+		if term == "" || !utf8.ValidString(term) || strings.ContainsRune(term, 0) {
 			q.refuse(fault.Invalid(name, fmt.Sprintf("not 1 to %d bytes of UTF-8 text", maxConditionBytes), "see /v1/directory for the predicates"))
 		}
 		terms = append(terms, unicode15.NFC(term))

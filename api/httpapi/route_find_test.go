@@ -83,3 +83,38 @@ func TestFindCountsEveryMatch(t *testing.T) {
 	}
 	prints(t, "a typo among many names", fetched[v1.DescribeResponse](f, "/v1/subjects/Item-987x").DidYouMean[0], "item-987")
 }
+
+func TestAHopIsCountedAndAudited(t *testing.T) {
+	f := newFixture(t)
+	f.record(&assertion.Schema{Name: "advisory", Type: assertion.TypeEntity, Values: assertion.ValuesOne},
+		fact("ADV-1", "severity", "high"), fact("finding/a", "advisory", "ADV-1"), fact("finding/b", "advisory", "ADV-1"), fact("finding/c", "advisory", "ADV-2"))
+
+	var groups []string
+	for _, group := range fetched[v1.VerdictsResponse](f, "/v1/verdicts?subject=finding/&by=advisory.severity").Groups {
+		groups = append(groups, fmt.Sprintf("%v: %d rows, %d answers", group.Value, group.Entities, group.Counts.Total))
+	}
+	prints(t, "groups", groups, "[high: 2 rows, 2 answers <nil>: 1 rows, 1 answers]")
+
+	for i, target := range []string{"table?show=advisory", "table?show=advisory.severity", "find?where=advisory.severity=low", "verdicts?by=advisory.severity"} {
+		f.do(http.MethodGet, "/v1/"+target+"&subject=finding/", "", "X-Agent-Id: "+strings.Repeat("ab", 32))
+		f.audited(i + 1)
+		prints(t, "reads of the advisory after "+target, len(fetched[v1.AuditResponse](f, "/v1/audit/queries?all_nodes=false&subject=ADV-1").Queries), fmt.Sprint(i))
+	}
+}
+
+func TestStrictFalseOnlyNotesATypingError(t *testing.T) {
+	f := drugs(newFixture(t))
+	for _, target := range []string{"find?where=treats&where=!prise", "table?where=!prise", "verdicts?where=!prise", "verdicts?by=prise", "table?show=price.unit"} {
+		refused(t, f.get("/v1/"+target), http.StatusBadRequest, v1.CodeInvalidParameter)
+		if w := f.get("/v1/" + target + "&strict=false"); w.Code != http.StatusOK || strings.Count(w.Body.String(), "has neither claims nor a schema") != 1 {
+			t.Errorf("%s: %d %s", target, w.Code, w.Body)
+		}
+	}
+}
+
+func TestAListThatIsTooLongIsCalledTooLong(t *testing.T) {
+	problem := refused(t, newFixture(t).get("/v1/find?where=order=["+strings.Repeat("A100007,", 300)+"]"), http.StatusBadRequest, v1.CodeInvalidParameter)
+	if !strings.Contains(problem.Detail, "too long") || !strings.Contains(problem.Fix, "list") {
+		t.Errorf("%+v", problem)
+	}
+}

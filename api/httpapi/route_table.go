@@ -52,7 +52,7 @@ func tableRoute() route {
 				description: "A predicate to make a column of. May be repeated. Default: all that have an answer. Rows without an answer in these " +
 					"columns stay if any parameter selects rows, even `subject=*`. Otherwise a note counts them."},
 			{in: inQuery, name: "where", schema: termsSchema(0, v1.MaxFindConditions), repeated: true, example: "nausea_rate<30",
-				description: "A condition, as for /v1/find. Repeat it for conditions that must all hold."},
+				description: "A condition, as for /v1/find. Repeat it for conditions that must all hold. " + hopsDoc},
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
 				description: "A predicate to sort by, descending with a leading `-`. Put `+` before a predicate that begins with `-`. `" + sortByLabel + "` sorts by the labels of the rows. Default: by subject."},
 			{in: inQuery, name: "with", schema: `{"type":"string","enum":["sources","answers"]}`, example: "sources",
@@ -67,8 +67,8 @@ func tableRoute() route {
 			{in: inQuery, name: "ids", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Adds a column `SOURCE.id` for each source whose records a job has matched."},
 			{in: inQuery, name: "strict", schema: `{"type":"boolean"}`, example: "false",
-				description: "By default a file is refused if it would lose a value: an expired or truncated answer, or in Parquet and xlsx a cell that does not fit " +
-					"the described type of its column. False accepts the loss. True refuses such a cell, and a time of day among dates, in every format."},
+				description: "By default a file is refused if it would lose a value: an expired or truncated answer, or in Parquet a cell that does not fit " +
+					"the described type of its column. False accepts the loss. True refuses such a cell, and a time of day among dates, in every format. " + lenientDoc},
 			{in: inQuery, name: "exact_csv", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "In CSV, leaves out the apostrophe before texts that a spreadsheet would run as formulas."},
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d}`, math.MaxInt32), example: "100",

@@ -66,7 +66,7 @@ func TestTableHasTheAnswersOfEachEntity(t *testing.T) {
 	tie := got.rows["Liraglutide"]["price"]
 	prints(t, "a list and a tie", fmt.Sprintf("%T %T %s", got.rows["Semaglutide"]["treats"].Value, tie.Value, tie.Verdict), "[]interface {} float64 tied")
 	prints(t, "notes", got.Notes, `[cells that do not fit the type number of the column "nausea_rate": 1, such as "18-40 %" of "Liraglutide"; `+
-		"formats with types need strict=false, and then leave them out 1 cell is tied, and holds the first of its values]")
+		"Parquet, SQL and DataFrames need strict=false, and then leave them out 1 cell is tied, and holds the first of its values]")
 }
 
 func TestTableSelectsAsFindDoes(t *testing.T) {

@@ -25,7 +25,9 @@ func verdictsRoute() route {
 		params: slices.Concat([]paramDoc{
 			subjectPrefixParam(),
 			{in: inQuery, name: "by", schema: nameSchema, example: "nausea_rate",
-				description: "Also counts the rows in groups, by their value for this predicate. Empty cells form a group, a tie counts under its first value, and lists are refused."},
+				description: "Also counts the rows in groups, by their value for this predicate. Empty cells form a group, a tie counts under its first value, and lists are refused. " +
+					"It may pass through a reference, as in `advisory.severity`."},
+			strictNamesParam(),
 		}, cellParams(), pastParams()[1:], listParams(), []paramDoc{cursorParam(), waitParam()}),
 		answers: []answerDoc{{http.StatusOK, "The counts.", v1.MediaJSON, "VerdictsResponse"}},
 		codes:   []string{v1.CodeBadCursor, v1.CodeUnknownLens},
@@ -50,6 +52,7 @@ func parseVerdicts(c *call) disputes.VerdictsRequest {
 		req.Table = new(parseTable(c))
 		req.Table.Window = paging.Window{}
 	}
+	q.flag("strict", true) // which is checked even if it has no names to bear on
 	return req
 }
 

@@ -285,6 +285,7 @@ func bodies() []any {
 		v1.VerdictCounts{},
 		v1.VerdictGroup{},
 		v1.VerdictsResponse{},
+		v1.Via{},
 		v1.VoiceWeight{},
 		v1.VoidKey{},
 		v1.Vote{},

@@ -49,6 +49,8 @@ type Answer struct {
 	Lens string `json:"lens" constraint:"optional"`
 	// Rule is the standing rule of the predicate that chose the values, if one did.
 	Rule *StandingRule `json:"rule,omitempty"`
+	// Via is set if Predicate is a column that passes through a reference, such as advisory.severity.
+	Via *Via `json:"via,omitempty"`
 	// Shown are the values that answer the question, a decided one first; at most 100.
 	Shown []AnswerValue `json:"shown" constraint:"optional"`
 	// Against are the rivals of the shown values, strongest first; at most 10.

@@ -35,6 +35,9 @@ type AuditRecord struct {
 	// recorded when they begin.
 	Claims    []assertion.Hash `json:"claims"`
 	RequestID string           `json:"request_id"`
+	// FollowedReferences says that a condition or a column passed through a reference, so that the read may have
+	// reached any subject that its API key can see.
+	FollowedReferences bool `json:"followed_references,omitempty"`
 	// MayCover says that the read neither names nor cites the subject that was searched for, but may have included
 	// it, as a table, an export or a watch may.
 	MayCover bool `json:"may_cover,omitempty"`

@@ -39,3 +39,14 @@ type FindMatch struct {
 	// A predicate without an answer is left out.
 	Answers []Answer `json:"answers"`
 }
+
+// Via names the questions behind a column that passes through a reference. The values, sources and rivals of such a
+// column are those of its targets, and its verdict is the weakest of all these questions.
+type Via struct {
+	// Reference is the predicate of the row's subject that refers to the targets, and Verdict is that of its answer.
+	Reference string `json:"reference"`
+	Verdict   string `json:"verdict" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged"`
+	// Targets are the subjects that it refers to and that have an answer for Predicate.
+	Targets   []string `json:"targets"`
+	Predicate string   `json:"predicate"`
+}

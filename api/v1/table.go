@@ -116,6 +116,8 @@ type TableCell struct {
 	Typed *TypedValue `json:"typed,omitempty"`
 	// Rule is the standing rule of the predicate that chose the value, if one did.
 	Rule *StandingRule `json:"rule,omitempty"`
+	// Via is set if the column passes through a reference, as advisory.severity does.
+	Via *Via `json:"via,omitempty"`
 	// Sources are the names of the strongest sources, at most 5 for each value, if they were asked for.
 	Sources []string `json:"sources,omitempty"`
 	// Rivals are the values that are tied with Value, and the 10 strongest against it, in words, if they were asked for.

@@ -66,7 +66,8 @@ func describePredicate(v *visit, form url.Values) error {
 		Name: form.Get("name"), Description: field("description"), Type: assertion.ValueType(field("type")),
 		Unit: field("unit"), Values: field("values"), Tolerance: field("tolerance"), Decay: field("decay"),
 		DecimalComma: form.Has("decimal_comma"), DateOrder: field("date_order"), Changes: form.Has("changes"), LooseText: form.Has("loose_text"),
-		Aliases: lines("aliases"), RivalsWithin: field("rivals_within"), Allow: lines("allow"), Prefer: lines("prefer"), Lens: field("lens"),
+		Aliases: lines("aliases"), RivalsWithin: field("rivals_within"), Allow: lines("allow"), Ordered: form.Has("ordered"),
+		Prefer: lines("prefer"), Lens: field("lens"),
 	}
 	if len(d.Prefer) == 0 {
 		d.Prefer = nil

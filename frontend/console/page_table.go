@@ -313,7 +313,7 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow, lab
 			cells[x] = &tableCell{
 				answer: answer{cell.Answer},
 				Column: c.Predicate,
-				URL:    address("/console/question", "subject", row.Subject, "predicate", c.Predicate, "lens", view.Lens),
+				URL:    view.evidenceOf(row.Subject, c.Predicate, cell.Via),
 			}
 			if cells[x].NeedsAttention() {
 				onPage[cells[x].Word()]++
@@ -332,6 +332,19 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow, lab
 			view.Legend = append(view.Legend, s)
 		}
 	}
+}
+
+// evidenceOf is the address of the question behind a cell. A cell that passes through a reference leads to its target,
+// unless it has several, or the reference itself is in dispute.
+func (view *tableView) evidenceOf(subject, predicate string, via *v1.Via) string {
+	switch {
+	case via == nil:
+	case len(via.Targets) > 1 || slices.Contains(v1.WaitingVerdicts(), via.Verdict):
+		predicate = via.Reference
+	default:
+		subject, predicate = via.Targets[0], via.Predicate
+	}
+	return address("/console/question", "subject", subject, "predicate", predicate, "lens", view.Lens)
 }
 
 func (view *tableView) paginate(end *v1.TableEnd) {

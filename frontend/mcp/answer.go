@@ -51,6 +51,9 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 		text := l.words(v)
 		if strings.HasSuffix(text, "…") {
 			r.readOn = callText("ask", arguments{"subject": subject, "predicate": predicate})
+			if a.Via != nil {
+				r.readOn = callText("follow", arguments{"subject": subject, "path": []string{a.Via.Reference, a.Via.Predicate}})
+			}
 		}
 		return text
 	}

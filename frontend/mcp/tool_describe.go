@@ -110,6 +110,9 @@ func (l layout) predicateText(entry *v1.DirectoryEntry) string {
 		if len(d.Allow) > 0 {
 			notes = append(notes, "allows "+enumerate(d.Allow, 0, l.valueWidth(), quote))
 		}
+		if d.Ordered {
+			notes = append(notes, "ordered from the lowest, so < and > compare them")
+		}
 		if len(d.Prefer) > 0 {
 			notes = append(notes, "prefers "+enumerate(d.Prefer, 0, l.valueWidth(), quote))
 		}

@@ -16,11 +16,11 @@ func findTool() tool {
 		name: "find", summary: "Subjects that meet all conditions.",
 		example: `{"where":["price<20"]}`,
 		params: paged(
-			param{name: "where", kind: listKind, description: ": != < <= > >= ~ (contains), e.g. p:[A,B], !p (no p)"},
+			param{name: "where", kind: listKind, description: ": != < <= > >= ~ (contains), e.g. p:[A,B], !p (no p), ref.p"},
 			param{name: "sort", description: "Highest first, e.g. -price"},
 			param{name: "by", description: "Count by, e.g. class"},
 			param{name: "show", kind: listKind}, prefixParam.unlisted(), param{name: "lens"}, param{name: "as_of"}, param{name: "known_at"},
-			agentParam.unlisted(),
+			agentParam.unlisted(), param{name: "strict", kind: booleanKind},
 		),
 		run: (*call).find,
 	}
@@ -32,6 +32,7 @@ func (c *call) find(ctx context.Context) (string, error) {
 		return "", err
 	}
 	find := client.FindQuery{Where: c.args.list("where"), Sort: c.args.text("sort"), Show: c.args.list("show"), Query: q}
+	find.Lenient = !argument(c.args, "strict", true)
 	if err := c.adoptInFind(ctx, &find); err != nil {
 		return "", err
 	}

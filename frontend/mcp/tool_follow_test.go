@@ -19,4 +19,11 @@ func testFollow(t *testing.T, c *client.Client) {
 	agent.Call(`follow {"subject":"Rye loaf","path":["baked_by","city"]}`, "Leads to nothing", "no city to follow", "Steps from North Ovens: town, ^baked_by")
 	agent.Call(`follow {"subject":"Rye loaf","path":["baked_by","town"],"max_tokens":50}`, `More: follow {`)
 	agent.Refused(`follow {"subject":"Rye loaf","path":["a","b","c","d","e","f","g","h","i"]}`, "more than 8")
+
+	agent.Refused(`find {"where":["baked_by.town=Malmo"]}`, "lacks the type entity")
+	agent.Call(`find {"where":["baked_by.town=Malmo"],"strict":false}`, "0 subjects", "lacks the type entity")
+	if _, err := c.ChangePredicate(t.Context(), "baked_by", map[string]any{"type": "entity"}); err != nil {
+		t.Fatal(err)
+	}
+	agent.Call(`find {"where":["baked_by.town=Malmo"]}`, "1 subject\nRye loaf | baked_by.town = Malmo (disputed")
 }

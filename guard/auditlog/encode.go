@@ -38,7 +38,11 @@ func EncodeRead(r *v1.AuditRecord) []byte {
 		}
 		b = appendHex(b, r.Claims[i][:])
 	}
-	return append(appendText(b, `],"request_id":`, r.RequestID), '}')
+	b = appendText(b, `],"request_id":`, r.RequestID)
+	if r.FollowedReferences {
+		b = append(b, `,"followed_references":true`...)
+	}
+	return append(b, '}')
 }
 
 func appendText(b []byte, before, text string) []byte {

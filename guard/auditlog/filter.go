@@ -55,7 +55,7 @@ func (m matcher) mark(read *v1.AuditRecord) bool {
 
 	citesPart := sendsMoreThanItCites(read) || len(read.Claims) >= v1.MaxAuditedClaims || m.MoreClaims && len(read.Claims) > 0
 	inReach := len(asked) == 0 || m.anySubject(asked, Overlap)
-	read.MayCover = citesPart && inReach && !slices.Contains(m.Outsiders, read.KeyID)
+	read.MayCover = (citesPart && inReach || read.FollowedReferences) && !slices.Contains(m.Outsiders, read.KeyID)
 	return read.MayCover
 }
 

@@ -43,6 +43,8 @@ func TestWhichReadsConcernASubject(t *testing.T) {
 		{v1.AuditRecord{Path: "/v1/decisions/report"}, may},
 		{v1.AuditRecord{Path: "/v1/decisions/report", Query: "preview=false"}, no},
 		{v1.AuditRecord{Path: "/v1/sources/ab/impact"}, may},
+		{v1.AuditRecord{Path: "/v1/find", Query: "subject=huts/&where=hill.height", FollowedReferences: true}, may},
+		{v1.AuditRecord{Path: "/v1/table", KeyID: "legal", FollowedReferences: true}, no},
 		{v1.AuditRecord{Path: "/v1/export", KeyID: "legal"}, no},
 	} {
 		got := no

@@ -124,7 +124,7 @@ func (t *Tracker) countTable(r query.Reader, req table.TableRequest, by string) 
 		case line.End != nil && line.End.Expired:
 			return refuseExpired("a question that selects the rows", nil)
 		case line.End != nil:
-			c.notes = append(line.End.Notes, c.groups.notes(req.Show)...)
+			c.notes = query.Union(line.End.Notes, c.groups.notes(req.Show))
 		}
 		return nil
 	})
@@ -163,7 +163,7 @@ func (c *answerCounts) addRow(r query.Reader, row *v1.TableRow) error {
 			group.tally[tallied]++
 			continue
 		}
-		if !awaitsDecision(verdict) || tallied == ruledDisputes {
+		if !awaitsDecision(verdict) || tallied == ruledDisputes || cell.Via != nil { // the cell of a hop is no question that can be decided
 			continue
 		}
 

@@ -21,7 +21,10 @@ const maxGroups = 100_000
 
 // grouping puts each row of a table into one group, by what its cell in a column shows. A nil grouping has no groups.
 type grouping struct {
-	by string
+	// by is the column, and predicate the one that gives it its values.
+	by, predicate string
+	// typos are the notes on a name that is likely to be misspelt.
+	typos []string
 	// uncounted says that the table has that column only for the grouping.
 	uncounted bool
 	// unused says that the predicate has neither claims nor a schema.
@@ -46,24 +49,36 @@ type rowGroup struct {
 
 // newGrouping adds the column of a predicate to a table that lacks it.
 func newGrouping(r query.Reader, req *table.TableRequest, by string) (*grouping, error) {
-	names, description, err := r.PredicateNames(by)
-	if err != nil {
-		return nil, err
-	}
-	if assertion.ManyValued(names[0], description) {
-		return nil, refuseList(fmt.Sprintf("%.80q has many values", by))
-	}
-
-	inUse, err := find.CheckPredicate(r, "by", by)
+	columns := find.NewColumns(req.Selecting())
+	inUse, err := columns.AddChecked(r, "by", by)
 	if err != nil {
 		return nil, err
 	}
 
-	g := &grouping{by: names[0], unused: !inUse, values: measure.NewReader(description), groups: map[groupKey]*rowGroup{}}
+	g := &grouping{by: by, unused: !inUse, typos: columns.Typos(), groups: map[groupKey]*rowGroup{}}
+	for _, predicate := range columns.Predicates(by) {
+		names, description, err := r.PredicateNames(predicate)
+		if err != nil {
+			return nil, err
+		}
+		if assertion.ManyValued(names[0], description) {
+			return nil, refuseList(fmt.Sprintf("%.80q has many values", predicate))
+		}
+		g.predicate, g.values = names[0], measure.NewReader(description)
+	}
+
+	isHop := columns.Hop(by) != nil
+	if !isHop {
+		g.by = g.predicate
+	}
+
 	req.KeepEmpty = true
-	if len(req.Show) > 0 && !slices.Contains(req.Show, g.by) {
-		g.uncounted = true
-		req.Show = append(req.Show, g.by)
+	switch {
+	case slices.Contains(req.Show, g.by):
+	case len(req.Show) > 0:
+		g.uncounted, req.Show = true, append(req.Show, g.by)
+	case isHop:
+		g.uncounted, req.Beside = true, g.by
 	}
 	return g, nil
 }
@@ -108,10 +123,13 @@ func (g *grouping) add(row *v1.TableRow) (*rowGroup, error) {
 
 // notes says if the rows have nothing to be grouped by. A table says that itself of a column that was chosen.
 func (g *grouping) notes(shown []string) []string {
-	if g == nil || !g.unused || len(shown) > 0 {
+	if g == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("no claim with the predicate %.80q was found; check its spelling", g.by)}
+	if !g.unused || len(shown) > 0 {
+		return g.typos
+	}
+	return append(g.typos, fmt.Sprintf("no claim with the predicate %.80q was found; check its spelling", g.predicate))
 }
 
 // onlyGroupsBy reports whether the cells of a column stay out of the counts.

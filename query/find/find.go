@@ -20,6 +20,8 @@ import (
 type FindRequest struct {
 	query.Ask
 	Lens lens.Lens
+	// Where, Show and Sort may name a Hop in place of a predicate.
+	//
 	// Where are conditions such as price<200. Without any, every subject with an answer for Sort matches.
 	Where []string
 	// Show are further predicates to answer for each match.
@@ -32,6 +34,10 @@ type FindRequest struct {
 	Window paging.Window
 	// Patience is how long to look for matches before answering with those found so far; 0 is no limit.
 	Patience time.Duration
+	// Lenient turns the refusal of a likely typing error into a note.
+	Lenient bool
+	// OnHop, unless it is nil, is called before any row is read if the request may reach subjects outside its prefix.
+	OnHop func()
 }
 
 // Find returns the subjects whose resolved answers meet all conditions.
@@ -56,7 +62,7 @@ func Find(r query.Reader, f FindRequest) (*v1.FindResponse, error) {
 		return nil, err
 	}
 	out.Matches, err = paging.FillWindow(&f.Window, subjects, func(subject string) (v1.FindMatch, error) {
-		answers, err := r.AnswersOf(f.Ask, f.Lens, subject, columns)
+		answers, err := answersOf(r, selection.Columns, subject, columns)
 		if err != nil {
 			return v1.FindMatch{}, err
 		}
@@ -70,22 +76,50 @@ func Find(r query.Reader, f FindRequest) (*v1.FindResponse, error) {
 	if out.NextCursor != "" && f.Sort == "" {
 		out.NextAfter = out.Matches[len(out.Matches)-1].Subject
 	}
-	return out, addHints(r, f.Ask, selection.Conditions, columns, out)
+	return out, addHints(r, selection, columns, out)
+}
+
+// answersOf returns the answers of a subject for some columns, without those that have none.
+func answersOf(r query.Reader, columns *Columns, subject string, names []string) ([]v1.Answer, error) {
+	a, l := columns.request.Ask, columns.request.Lens
+	firstHop := slices.IndexFunc(names, func(name string) bool { return columns.Hop(name) != nil })
+	if firstHop < 0 {
+		return r.AnswersOf(a, l, subject, names)
+	}
+
+	answers, err := r.AnswersOf(a, l, subject, names[:firstHop])
+	if err != nil {
+		return nil, err
+	}
+
+	a.WithSources = true
+	reached, err := columns.Hop(names[firstHop]).Reach(r, a, l, r.ResolveOneOfMany, subject)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := reached.Answer(r)
+	if err == nil && answer != nil {
+		answers, err = append(answers, *answer), r.Meter.Keep(paging.JSONSize(answer))
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	rest, err := answersOf(r, columns, subject, names[firstHop+1:])
+	return append(answers, rest...), err
 }
 
 // selectionOf reads the conditions of a request. Without any, it selects the subjects that have an answer to sort by.
 func selectionOf(r query.Reader, f FindRequest) (*Selection, error) {
-	selection, err := Select(r, f.Filter, f.Where)
+	selection, err := Select(r, f)
 	if err != nil {
 		return nil, err
 	}
 
 	if len(f.Where) == 0 {
-		c, err := newCondition(r, clause{Predicate: f.Sort})
-		if err != nil {
+		if err := selection.addCondition(r, clause{Predicate: f.Sort}); err != nil {
 			return nil, err
 		}
-		selection.Conditions = []*Condition{c}
 	}
 
 	if !selection.Narrows() {
@@ -98,14 +132,13 @@ func selectionOf(r query.Reader, f FindRequest) (*Selection, error) {
 // matching tests every candidate, counts the matches in out, and returns them in order as far as
 // the end of the page.
 func matching(r query.Reader, f FindRequest, selection *Selection, out *v1.FindResponse) ([]string, error) {
-	_, description, err := r.PredicateNames(f.Sort)
+	ranking, err := selection.NewRanking(r, f.Window.Offset+f.Window.Limit)
 	if err != nil {
 		return nil, err
 	}
 	hurried, cancel := r.Within(f.Patience)
 	defer cancel()
-	m := matcher{request: f, selection: selection,
-		ranking: NewRanking(ScalesOf(description), f.Descending, f.Window.Offset+f.Window.Limit)}
+	m := matcher{request: f, selection: selection, ranking: ranking}
 	var cut []string
 	switch err := m.testAll(hurried); {
 	case errors.Is(err, context.DeadlineExceeded) && r.Ctx.Err() == nil:
@@ -124,12 +157,15 @@ func matching(r query.Reader, f FindRequest, selection *Selection, out *v1.FindR
 	if m.unanswered.count > 0 {
 		cut = append(cut, fmt.Sprintf("a question is unanswered for %s, %s", m.unanswered, query.WhyUnanswered))
 	}
-	expired, err := expiredSubjects(r, f, selection.Conditions)
+	expired, err := expiredSubjects(r, f, selection)
 	if err != nil {
 		return nil, err
 	}
 	if expired.count > 0 {
 		cut = append(cut, fmt.Sprintf("a question is unanswered for %s, %s", expired, query.WhyExpired))
+	}
+	if m.expiredTarget.count > 0 {
+		cut = append(cut, fmt.Sprintf("a question is unanswered for a subject referred to by %s, %s", m.expiredTarget, query.WhyExpired))
 	}
 	out.Total, out.Candidates, out.Truncated, out.Notes = m.ranking.Total, m.tested, len(cut) > 0, cut
 	out.Notes = append(out.Notes, selection.Notes()...)
@@ -139,10 +175,10 @@ func matching(r query.Reader, f FindRequest, selection *Selection, out *v1.FindR
 
 // expiredSubjects returns those that cannot be tested or sorted at the time of a request. They need not be among the
 // candidates, because the claim that would have made them one may have expired.
-func expiredSubjects(r query.Reader, f FindRequest, conditions []*Condition) (subjects nameSample, _ error) {
+func expiredSubjects(r query.Reader, f FindRequest, s *Selection) (subjects nameSample, _ error) {
 	last := ""
 	err := r.EachExpired(f.Ask, func(q assertion.Question) bool {
-		tested := q.Predicate == f.Sort || slices.ContainsFunc(conditions, func(c *Condition) bool { return c.concerns(q.Predicate) })
+		tested := q.Predicate == s.OnRow(f.Sort) || slices.ContainsFunc(s.Conditions, func(c *Condition) bool { return c.onRow().concerns(q.Predicate) })
 		if tested && q.Subject != last {
 			subjects.add(q.Subject)
 			last = q.Subject

@@ -37,9 +37,14 @@ type candidateQuestions struct {
 // several times, until visit returns false. It reads up to scan claims per name of the predicate and
 // as many decisions, and reports whether it reached the end.
 func walkClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int, visit func(assertion.Question) bool) (complete bool, err error) {
+	return walkValues(r, f, c, scan, func(q assertion.Question, value assertion.ObjectValue) bool { return !c.mayDecide(value) || visit(q) })
+}
+
+// walkValues is walkClaimed for every value on the predicate of a condition.
+func walkValues(r query.Reader, f assertion.Filter, c *Condition, scan int, visit func(assertion.Question, assertion.ObjectValue) bool) (complete bool, err error) {
 	complete, wanted := true, true
 	offer := func(subject, predicate string, value assertion.ObjectValue) bool {
-		wanted = r.Ctx.Err() == nil && (!c.concerns(predicate) || !c.mayDecide(value) || visit(assertion.Question{Subject: subject, Predicate: predicate}))
+		wanted = r.Ctx.Err() == nil && (!c.concerns(predicate) || visit(assertion.Question{Subject: subject, Predicate: predicate}, value))
 		return wanted
 	}
 	f.Timed = true // a claim that holds for a time may have been made later
@@ -100,12 +105,15 @@ func scanAllClaimed(r query.Reader, f assertion.Filter, c *Condition) (candidate
 // Candidates returns the sorted main names of all entities under the prefix of an Ask that may meet the conditions, or
 // that cannot be tested because their past has expired. It reports false if they are too many to collect.
 func (s *Selection) Candidates(r query.Reader, a query.Ask) (names []string, collected bool, _ error) {
+	return candidatesOf(r, a, s.positive())
+}
+
+func candidatesOf(r query.Reader, a query.Ask, conditions []*Condition) (names []string, collected bool, _ error) {
 	ways := []lookUp{lookUpClaimed, scanAllClaimed}
 	if demand.Gates(r.Ctx, demand.Search) { // an embedded node would have to build its search index, which costs more than any table
 		ways = []lookUp{scanAllClaimed}
 	}
 
-	conditions := s.positive()
 	few, err := fewCandidates(r, a, conditions, ways...)
 	if few == nil || err != nil {
 		return nil, false, err
@@ -190,7 +198,7 @@ func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test fu
 	fork := r.On(r.Whole.Fork().(query.View)) //nolint:forcetypeassert // as PassView promises
 	defer func() { err = cmp.Or(err, fork.View.Close()) }()
 
-	withValue := max(0, slices.IndexFunc(conditions, func(c *Condition) bool { return c.operator != "" }))
+	withValue := max(0, slices.IndexFunc(conditions, func(c *Condition) bool { return c.operator != "" || c.leadsTo.narrows() }))
 	_, err = walkClaimed(fork, a.Filter, conditions[withValue], math.MaxInt, visit)
 	return cmp.Or(failed, err)
 }
@@ -215,6 +223,18 @@ func fewCandidates(r query.Reader, a query.Ask, conditions []*Condition, ways ..
 			if final[c] || few != nil && len(few) <= fewEnough {
 				continue
 			}
+			if c.leadsTo != nil {
+				if few != nil && len(few) <= notWorthAScan {
+					continue
+				}
+				if err := c.leadsTo.collect(r, a); err != nil {
+					return nil, err
+				}
+				if c.leadsTo.narrows() && len(c.leadsTo.keys) == 0 {
+					return map[string]bool{}, nil
+				}
+			}
+
 			found, err := way(r, a.Filter, c)
 			if err != nil {
 				return nil, err

@@ -1,9 +1,7 @@
 package find
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -20,12 +18,14 @@ var (
 	booleanReader    = measure.NewReader(nil) // which takes yes for true, but not Y or 1
 	dayFirstReader   = measure.NewReader(&assertion.Schema{Type: assertion.TypeDate, DateOrder: assertion.DateOrderDMY})
 	monthFirstReader = measure.NewReader(&assertion.Schema{Type: assertion.TypeDate, DateOrder: assertion.DateOrderMDY})
+
+	decimalCommaReader = measure.NewReader(&assertion.Schema{Type: assertion.TypeNumber, DecimalComma: true})
 )
 
 // Condition is a clause with what it takes to test values.
 type Condition struct {
 	clause
-	// predicates are all names of the predicate; a single "" stands for any predicate.
+	// predicates are all names of the predicate whose values are tested; a single "" stands for any predicate.
 	predicates  []string
 	description *assertion.Schema
 	values      *measure.Reader
@@ -38,10 +38,17 @@ type Condition struct {
 	alternatives []*Condition
 	// commonName, unless it is nil, returns the name that the aliases of a value lead to. A cell may show that instead.
 	commonName func(string) string
-	// amongNumbers says that a sample of the predicate's claims had only plain numbers.
-	amongNumbers bool
-	// note says which unit was assumed for the operand, if there was a choice.
-	note string
+	// amounts reads what a numeric operand is compared with, and takes a doubtful point for a decimal one.
+	amounts *measure.Reader
+	// inUnits has a bare operand in each unit of the survey.
+	unitSurvey
+	inUnits []measure.Reading
+	// order is not nil if the schema has one and the operator compares. rank is then that of the operand.
+	order *measure.Order
+	rank  int
+	// reference is set if the condition is on a hop. It is what a candidate meets, and leadsTo belongs to such a condition.
+	reference *Condition
+	leadsTo   *targetSet
 }
 
 type scaleBound struct {
@@ -49,59 +56,105 @@ type scaleBound struct {
 	measure.Reading
 }
 
-// ScalesOf returns the readers that can order the values of a predicate.
-func ScalesOf(description *assertion.Schema) []*measure.Reader {
+// scalesOf returns the readers that can order the values of a predicate.
+func scalesOf(description *assertion.Schema) []*measure.Reader {
 	if description != nil && (description.Type.Numeric() || description.Type == assertion.TypeDate) {
-		return []*measure.Reader{measure.NewReader(description)}
+		return []*measure.Reader{valueReader(description)}
 	}
 	return []*measure.Reader{numberReader, dateReader}
 }
 
-// parseCondition reads a condition, and refuses one that cannot be meant.
-func parseCondition(r query.Reader, text string) (*Condition, error) {
-	written, used, err := parseClause(text, func(predicate string) (bool, error) { return isInUse(r, predicate) })
-	if err == nil && !used {
-		err = refuseMisspelt(r, written)
+// valueReader reads the values of a predicate. A schema of numbers states their decimal mark.
+func valueReader(description *assertion.Schema) *measure.Reader {
+	if description != nil && description.Type.Numeric() {
+		return measure.NewReader(description).WithDecimalPoint()
 	}
-	if err != nil {
-		return nil, err
-	}
+	return measure.NewReader(description)
+}
 
-	c, err := newCondition(r, written)
-	if err != nil {
-		return nil, err
-	}
-	return c, c.checkBounds()
+// orderOf returns the order of a predicate's allowed values, or nil.
+func orderOf(r query.Reader, description *assertion.Schema) (*measure.Order, error) {
+	return measure.NewOrder(description, func(value string) ([]string, error) {
+		if common := measure.CommonNames(r.Whole, description.Name, description)(value); common != "" {
+			value = common // whose aliases may have the value in another spelling
+		}
+
+		names, _, err := r.Whole.EqualValues(description.Names(), value)
+		return names, err
+	})
 }
 
 // CheckCondition finds the faults that a request will find once some predicates are in use. Their
-// descriptions may be nil. It also refuses a predicate that is not among them.
-func CheckCondition(text string, lookUp func(predicate string) (_ *assertion.Schema, inUse bool, _ error)) error {
-	chosen, _, err := parseClause(text, func(predicate string) (bool, error) {
+// descriptions may be nil. Unless it is lenient, it also refuses a predicate that is not among them.
+func CheckCondition(text string, lenient bool, lookUp func(predicate string) (_ *assertion.Schema, inUse bool, _ error)) error {
+	schemaOf := func(predicate string) (*assertion.Schema, error) {
+		description, _, err := lookUp(predicate)
+		return description, err
+	}
+	isKnown := func(predicate string) (bool, error) {
 		_, inUse, err := lookUp(predicate)
 		return inUse, err
-	})
+	}
+
+	chosen, inUse, err := parseClause(text, withHops(isKnown, schemaOf))
 	if err != nil {
 		return err
 	}
-	description, inUse, err := lookUp(chosen.Predicate)
-	if err != nil {
-		return err
-	}
-	if !inUse {
+	if !inUse && !lenient {
 		return fault.Invalid("where", fmt.Sprintf("%.80q is no known predicate", chosen.Predicate), "check its spelling, or describe it if it has no values yet")
 	}
-	c := &Condition{clause: chosen, description: description}
+
+	tested := chosen.Predicate
+	hop, err := splitHop(tested, schemaOf)
+	if err != nil {
+		return err
+	}
+	if hop != nil {
+		tested = hop.Predicate
+	}
+
+	c := &Condition{clause: chosen}
+	c.description, err = schemaOf(tested)
+	if err != nil || c.description != nil && c.description.Ordered { // the operand may be an alias that is not stored yet
+		return err
+	}
 	c.findBounds()
 	return c.checkBounds()
 }
 
-func (c *Condition) checkBounds() error {
-	if c.isOrdering() && len(c.bounds) == 0 {
-		return fault.Invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.Predicate),
-			"give a number, an amount as in 200 EUR, or a date as in 2026-01-31; a unit must convert to the one in the predicate's description")
+// checkOperand refuses one that no value can be compared with.
+func (c *Condition) checkOperand(r query.Reader) (err error) {
+	if !c.isOrdering() {
+		return nil
 	}
+
+	c.order, err = orderOf(r, c.description)
+	if err != nil {
+		return err
+	}
+	if c.order == nil {
+		return c.checkBounds()
+	}
+
+	rank, ranked := c.order.Rank(assertion.Text(c.operand))
+	if !ranked {
+		return fault.Invalid("where", fmt.Sprintf("%.80q is not among the ordered values of %.80q", c.operand, c.Predicate),
+			"compare with one of "+fault.Excerpt(strings.Join(c.description.Allow, ", ")))
+	}
+	c.rank = rank
 	return nil
+}
+
+func (c *Condition) checkBounds() error {
+	if !c.isOrdering() || len(c.bounds) > 0 {
+		return nil
+	}
+
+	fix := "give a number, an amount as in 200 EUR, or a date as in 2026-01-31; a unit must convert to the one in the predicate's description"
+	if !strings.ContainsAny(c.operand, "0123456789") {
+		fix = "give a number or a date, or order the values with: stemectl names predicate set --allow LOW,MEDIUM,HIGH --ordered"
+	}
+	return fault.Invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.Predicate), fix)
 }
 
 func newCondition(r query.Reader, written clause) (c *Condition, err error) {
@@ -114,7 +167,7 @@ func newCondition(r query.Reader, written clause) (c *Condition, err error) {
 	if c.names, _, err = r.Whole.EqualValues(c.predicates, c.operand); err != nil {
 		return nil, err
 	}
-	c.values = measure.NewReader(c.description)
+	c.values = valueReader(c.description)
 	if c.Predicate == "" { // the operand names an entity, and false does not refer to one called NO
 		c.values = measure.NewLiteralReader(nil)
 	}
@@ -138,7 +191,9 @@ func newCondition(r query.Reader, written clause) (c *Condition, err error) {
 }
 
 func (c *Condition) findBounds() {
-	for _, scale := range ScalesOf(c.description) {
+	scales := scalesOf(c.description)
+	c.amounts = scales[0].WithDecimalPoint()
+	for _, scale := range scales {
 		if reading := scale.Read(assertion.Text(c.operand)); reading.Type != "" && (reading.Unit == "" || !c.hasUnit()) {
 			c.bounds = append(c.bounds, scaleBound{scale, reading})
 		}
@@ -155,113 +210,63 @@ func (c *Condition) alsoEquals(name string) {
 // hasUnit reports whether the description says what a plain number means.
 func (c *Condition) hasUnit() bool { return c.description != nil && c.description.Unit != "" }
 
-// assumeUnit lets a plain number be compared with amounts, as in price<200. The number is taken
-// to be in the unit that is written most often in a sample of the claims.
-func assumeUnit(r query.Reader, f assertion.Filter, c *Condition) error {
-	if !c.isOrdering() || c.hasUnit() || c.bounds[0].Type != assertion.TypeNumber || c.bounds[0].Unit != "" {
-		return nil
+// onRow returns the condition that finds the candidates of this one among the rows.
+func (c *Condition) onRow() *Condition {
+	if c.reference != nil {
+		return c.reference
 	}
-	scale, counts, sawAll := c.bounds[0].scale, map[string]int{}, true
-	c.amongNumbers = true
-	for _, f.Predicate = range c.predicates {
-		complete, err := r.Walk(f, query.ShortScan, func(claim *assertion.Claim) bool {
-			_, isNumber := claim.Object.Number()
-			c.amongNumbers = c.amongNumbers && isNumber
-			if unit := scale.UnitOf(claim.Object); unit != "" && len(claim.Findings) == 0 {
-				counts[unit]++
-			}
-			return true
-		})
-		if err != nil {
-			return err
-		}
-		sawAll = sawAll && complete
-	}
-	units := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) })
-	if len(units) == 0 {
-		return nil
-	}
-	with := func(unit string) measure.Reading { return scale.Read(assertion.Text(c.operand + " " + unit)) }
-	assumed := with(units[0])
-	if assumed.Unit == "" {
-		return nil
-	}
-	c.bounds = append(c.bounds, scaleBound{scale, assumed})
-	if !sawAll || slices.ContainsFunc(units, func(unit string) bool { return with(unit) != assumed }) {
-		c.note = fmt.Sprintf("%s was taken to mean %s %s, in the most common unit; write a unit to choose another", c.clause, c.operand, units[0])
-	}
-	return nil
+	return c
 }
 
 func (c *Condition) concerns(predicate string) bool {
 	return c.Predicate == "" && !assertion.IsReserved(predicate) || slices.Contains(c.predicates, predicate)
 }
 
-// metBy reports whether the values that answer a question meet the condition, apart from its negation.
-func (c *Condition) metBy(held []assertion.ObjectValue) bool {
-	if c.operator == "!=" {
-		return len(held) > 0 && !slices.ContainsFunc(held, c.equal)
+// judge tests the values that answer a question, apart from the condition's negation.
+func (c *Condition) judge(held []assertion.ObjectValue) (all outcome) {
+	for i := 0; i < len(held) && !all.holds(); i++ {
+		one := c.test(held[i])
+		one.value = held[i]
+		all = all.or(one)
 	}
-	return slices.ContainsFunc(held, c.accepts)
+
+	if c.operator == "!=" && len(held) > 0 {
+		return all.negated()
+	}
+	return all
 }
 
-// accepts tests a single value.
+// metBy reports whether some values meet the condition under every reading.
+func (c *Condition) metBy(held []assertion.ObjectValue) bool { return c.judge(held).holds() }
+
+// accepts is metBy for a single value.
 func (c *Condition) accepts(value assertion.ObjectValue) bool {
+	return c.metBy([]assertion.ObjectValue{value})
+}
+
+// test says whether one value settles the condition, whatever other values its answer has. For != that is an equal one.
+func (c *Condition) test(value assertion.ObjectValue) outcome {
 	switch {
-	case c.isEquality():
-		return c.equal(value)
 	case c.isOrdering():
-		inOrder, _ := c.compare(value)
-		return inOrder
-	case c.operator == "!=":
-		return !c.equal(value)
+		return c.compare(value)
 	case c.operator == "~":
-		return c.values.HasText(value, c.operand)
+		return certainly(c.values.HasText(value, c.operand))
+	case c.operator == "", c.equal(value):
+		return certainly(true)
 	}
-	return true
+
+	if dayFirst, monthFirst, ambiguous := c.bothOrders(value); ambiguous {
+		return eitherWay(certainly(c.equal(dayFirst)), certainly(c.equal(monthFirst)), dateOrderUnknown)
+	}
+	return outcome{}
 }
 
 // mayDecide reports whether an answer with a claimed value has to be tested.
 func (c *Condition) mayDecide(value assertion.ObjectValue) bool {
-	return c.accepts(value) || c.commonName != nil && c.accepts(renamed(value, c.commonName)) || c.stumblesOn(value)
-}
-
-// undecidedBy returns a date among the values of an answer that keeps the condition from being tested, or "".
-func (c *Condition) undecidedBy(held []assertion.ObjectValue) string {
-	at := slices.IndexFunc(held, c.stumblesOn)
-	if at < 0 || slices.ContainsFunc(held, c.hits) {
-		return ""
+	if c.leadsTo.narrows() {
+		return c.leadsTo.mayHave(value)
 	}
-
-	date, _ := held[at].Text()
-	return date
-}
-
-// hits reports whether one value settles the condition, whatever other values its answer has.
-func (c *Condition) hits(value assertion.ObjectValue) bool {
-	return c.accepts(value) != (c.operator == "!=")
-}
-
-// stumblesOn reports whether the condition compares dates, and a value is one such as 03/04/2020, whose order of day and
-// month nobody has stated. To an equality, or beside an operand that may be a number, that matters only if one order would hit.
-func (c *Condition) stumblesOn(value assertion.ObjectValue) bool {
-	isDate := func(b scaleBound) bool { return b.Type == assertion.TypeDate }
-	hasDate := func(c *Condition) bool { return slices.ContainsFunc(c.bounds, isDate) }
-	text, isText := value.Text()
-	yearFirst := len(text)-len(strings.TrimLeft(text, "0123456789")) >= 4 // which spares reading most dates
-	if !isText || yearFirst || c.Predicate == "" || c.operator == "~" || c.description != nil && c.description.DateOrder != "" ||
-		!hasDate(c) && !slices.ContainsFunc(c.alternatives, hasDate) {
-		return false
-	}
-
-	dayFirst := dayFirstReader.Read(value)
-	if dayFirst.Type == "" || dateReader.Read(value).Type != "" {
-		return false
-	}
-	if c.isOrdering() && isDate(c.bounds[0]) {
-		return true
-	}
-	return c.hits(assertion.Text(dayFirst.String())) || c.hits(assertion.Text(monthFirstReader.Read(value).String()))
+	return c.judge([]assertion.ObjectValue{value}).may != 0 || c.commonName != nil && c.accepts(renamed(value, c.commonName))
 }
 
 // equal reports whether a value is the operand, or an item of it.
@@ -297,26 +302,4 @@ func (c *Condition) onOperandsClock(reader *measure.Reader, value assertion.Obje
 		return reading
 	}
 	return reader.OnItsClock(value, reading)
-}
-
-// compare tests a value by an ordering operator. A range must meet it as a whole. ok is
-// false if value and operand share no scale.
-func (c *Condition) compare(value assertion.ObjectValue) (inOrder, ok bool) {
-	for _, bound := range c.bounds {
-		reading := c.onOperandsClock(bound.scale, value, bound.scale.Read(value))
-		if !reading.Comparable(bound.Reading) {
-			continue
-		}
-		switch c.operator {
-		case "<":
-			return reading.High < bound.Low, true
-		case "<=":
-			return reading.High <= bound.High, true
-		case ">":
-			return reading.Low > bound.High, true
-		default:
-			return reading.Low >= bound.Low, true
-		}
-	}
-	return false, false
 }

@@ -56,14 +56,25 @@ func outweighedNote(c *Condition, subjects nameSample) string {
 
 // addHints explains what a find may have missed: unknown predicates, misspelt values, and
 // values that cannot be compared.
-func addHints(r query.Reader, a query.Ask, conditions []*Condition, columns []string, out *v1.FindResponse) error {
+func addHints(r query.Reader, s *Selection, columns []string, out *v1.FindResponse) error {
+	a, conditions := s.request.Ask, s.Conditions
 	for _, predicate := range columns {
+		if answersAny(out.Matches, predicate) {
+			continue
+		}
+		if s.Hop(predicate) != nil {
+			if err := addHopHints(r, s.Predicates(predicate), out); err != nil {
+				return err
+			}
+			continue
+		}
+
 		a.Filter.Predicate = predicate
 		inUse, err := r.HasClaims(a)
 		if err != nil {
 			return err
 		}
-		if inUse || answersAny(out.Matches, predicate) {
+		if inUse {
 			continue
 		}
 		out.Notes = append(out.Notes, fmt.Sprintf("found no claim with the predicate %q", predicate))
@@ -72,20 +83,34 @@ func addHints(r query.Reader, a query.Ask, conditions []*Condition, columns []st
 			return err
 		}
 		tested := slices.IndexFunc(conditions, func(c *Condition) bool { return c.Predicate == predicate })
-		for _, s := range suggestions {
-			if tested >= 0 && s.Subject == "" {
+		for _, similar := range suggestions {
+			if tested >= 0 && similar.Subject == "" {
 				corrected := conditions[tested].clause
-				corrected.Predicate = s.Predicate
-				s.Where = corrected.String()
+				corrected.Predicate = similar.Predicate
+				similar.Where = corrected.String()
 			}
-			out.DidYouMean = append(out.DidYouMean, s)
+			out.DidYouMean = append(out.DidYouMean, similar)
 		}
 	}
 	for _, c := range conditions {
 		if !c.negated && (c.isOrdering() || c.isEquality() && out.Total == 0) {
-			if err := addValueHints(r, a.Filter, c, out); err != nil {
+			if err := addValueHints(r, s.askFor(r, c).Filter, c, out); err != nil {
 				return err
 			}
+		}
+	}
+	return nil
+}
+
+// addHopHints names those predicates of a hop that have no claims.
+func addHopHints(r query.Reader, predicates []string, out *v1.FindResponse) error {
+	for _, predicate := range predicates {
+		inUse, err := r.HasClaims(query.Ask{Filter: query.Under(r.Scope, predicate)})
+		if err != nil {
+			return err
+		}
+		if !inUse {
+			out.Notes = append(out.Notes, fmt.Sprintf("found no claim with the predicate %q", predicate))
 		}
 	}
 	return nil
@@ -104,7 +129,7 @@ func addValueHints(r query.Reader, f assertion.Filter, c *Condition, out *v1.Fin
 	for _, f.Predicate = range c.predicates {
 		_, err := r.Walk(f, query.ShortScan, func(claim *assertion.Claim) bool {
 			accepted = accepted || c.accepts(claim.Object)
-			if _, ok := c.compare(claim.Object); !ok && len(claim.Findings) == 0 && len(display.Value(claim.Object)) <= maxHintBytes {
+			if c.skips(claim.Object) && len(claim.Findings) == 0 && len(display.Value(claim.Object)) <= maxHintBytes {
 				texts = append(texts, strings.TrimPrefix(display.Value(claim.Object), referenceMark))
 			}
 			return true
@@ -132,4 +157,12 @@ func addValueHints(r query.Reader, f assertion.Filter, c *Condition, out *v1.Fin
 		}
 	}
 	return nil
+}
+
+// skips reports whether a value shares no scale with the operand. A comparison passes over it without failing.
+func (c *Condition) skips(value assertion.ObjectValue) bool {
+	if c.isOrdering() {
+		return c.compare(value).doubt == incomparable
+	}
+	return !slices.ContainsFunc(c.bounds, func(bound scaleBound) bool { return bound.scale.Read(value).Comparable(bound.Reading) })
 }

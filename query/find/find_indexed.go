@@ -142,9 +142,16 @@ func (c *Condition) listed() []*Condition {
 
 // indexedExactly reports whether valueQuery selects hardly more than the condition accepts.
 func (c *Condition) indexedExactly() bool {
+	if c.anyValueMayDecide() {
+		return false
+	}
+
 	typed := len(c.bounds) > 0 && c.equals[0].Type == c.bounds[0].Type && c.bounds[0].scale != dateReader
 	return c.operator == "" || c.isEquality() && (typed || len(c.bounds) == 0) || c.isOrdering() && (typed || c.amongNumbers)
 }
+
+// anyValueMayDecide reports whether the index cannot tell the values that fail a comparison from the others.
+func (c *Condition) anyValueMayDecide() bool { return c.order != nil || c.partial }
 
 // valueQuery asks the search index for at least the values that the condition accepts.
 func (c *Condition) valueQuery(prefix string) search.ValueQuery {
@@ -158,6 +165,13 @@ func (c *Condition) valueQuery(prefix string) search.ValueQuery {
 		return q
 	}
 	q.Predicates = c.predicates
+	if c.leadsTo.narrows() {
+		q.Names = c.leadsTo.folds
+	}
+	if c.operator == "" || c.anyValueMayDecide() {
+		return q
+	}
+
 	if c.isEquality() {
 		q.Folds = append(q.Folds, booleanReader.Read(assertion.Text(c.operand)).Text)
 	}
@@ -175,7 +189,11 @@ func (c *Condition) valueQuery(prefix string) search.ValueQuery {
 			include(c.values.Reach(reading))
 		}
 	}
-	for _, bound := range c.bounds {
+	bounds := slices.Clone(c.bounds)
+	for _, amount := range c.inUnits {
+		bounds = append(bounds, scaleBound{c.amounts, amount})
+	}
+	for _, bound := range bounds {
 		if bound.Type == assertion.TypeDate {
 			bound.Low, bound.High = c.values.Reach(bound.Reading)
 		}

@@ -19,6 +19,8 @@ type matcher struct {
 	// partlyRead are the subjects with a question that has more claims than were read, and unanswered those with one
 	// that could not be read at all.
 	partlyRead, unanswered nameSample
+	// expiredTarget are those that refer to a subject whose past has expired.
+	expiredTarget nameSample
 }
 
 // testedSubject is what the answers of one candidate have shown.
@@ -26,6 +28,7 @@ type testedSubject struct {
 	match                  Match
 	sortedBy               []assertion.ObjectValue
 	partlyRead, unanswered bool
+	expiredTarget          bool
 }
 
 // testAll tests every candidate, because the total and the order depend on all of them.
@@ -64,11 +67,13 @@ func (m *matcher) test(r query.Reader, subject string) (result testedSubject, er
 	resolve := func(predicate string) (q Tested, err error) {
 		q, ok := resolved[predicate]
 		if !ok && predicate != "" {
-			q, err = ToTest(r, m.request.About(subject, predicate), m.request.Lens)
+			q, err = m.selection.ToTest(r, subject, predicate)
 			resolved[predicate] = q
 		}
 
 		switch {
+		case q.targetExpired:
+			result.expiredTarget = true
 		case partly, q.Expired:
 		case q.unanswered:
 			result.unanswered = true
@@ -81,6 +86,7 @@ func (m *matcher) test(r query.Reader, subject string) (result testedSubject, er
 
 	result.match, err = m.selection.Test(subject, resolve)
 	if err != nil || !result.match.Met {
+		result.expiredTarget = result.expiredTarget && result.match.Untested
 		return result, err
 	}
 
@@ -98,6 +104,9 @@ func (m *matcher) record(subject string, result testedSubject) error {
 	}
 	if result.unanswered {
 		m.unanswered.add(subject)
+	}
+	if result.expiredTarget {
+		m.expiredTarget.add(subject)
 	}
 	if result.partlyRead {
 		m.partlyRead.add(subject)

@@ -1,7 +1,6 @@
 package find
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,20 +20,6 @@ func isInUse(r query.Reader, predicate string) (bool, error) {
 		return description != nil, err
 	}
 	return r.Exists(query.Under(r.Scope, predicate))
-}
-
-// CheckPredicate reports whether the predicate in a parameter is in use, and refuses it if it is misspelt.
-func CheckPredicate(r query.Reader, param, predicate string) (inUse bool, _ error) {
-	inUse, err := isInUse(r, predicate)
-	if inUse || err != nil {
-		return inUse, err
-	}
-
-	err = refuseMisspelt(r, clause{Predicate: predicate})
-	if refusal, ok := errors.AsType[*fault.Error](err); ok && refusal.Field == "where" {
-		refusal.Field = param
-	}
-	return false, err
 }
 
 // refuseMisspelt fails if a predicate that is not in use is one typing error away from one that is. Any other may
@@ -64,6 +49,50 @@ func refuseMisspelt(r query.Reader, c clause) error {
 				return fault.Invalid("where", fmt.Sprintf("the predicate %.80q has neither claims nor a schema, but %.80q is in use", reading.Predicate, name),
 					"correct the spelling or, if it is right, describe the predicate first with: "+cli.PredicateCommand(reading.Predicate, "--description TEXT"))
 			}
+		}
+	}
+	return nil
+}
+
+// refuseFalseHop fails if a name that is not in use looks like a hop, but does not begin with a reference that can be followed.
+func refuseFalseHop(r query.Reader, name string) error {
+	for head := range splitsAtDots(name) {
+		meant, err := isMeant(r, head, name)
+		if err != nil {
+			return err
+		}
+		if !meant {
+			continue
+		}
+
+		names, err := r.PredicatesInUse(head, query.MaxNames)
+		if err != nil || r.Scope == "" && slices.Contains(names, name) { // its claims are later than known_at
+			return err
+		}
+
+		_, schema, err := r.PredicateNames(head)
+		if err != nil {
+			return err
+		}
+		if schema != nil && schema.Type == assertion.TypeEntity { // the name is the end of a hop
+			return fault.Invalid("where", fmt.Sprintf("%.80q is a second reference, and a column passes through only one", head),
+				"follow a longer path with: stemectl answer follow")
+		}
+		return fault.Invalid("where", fmt.Sprintf("the predicate %.80q has neither claims nor a schema, and %.80q lacks the type entity, so it refers to nothing", name, head),
+			fmt.Sprintf("if the values of %.80q name subjects, say so with: stemectl names predicate set --type entity", head))
+	}
+	return nil
+}
+
+// refuseMisspeltReference fails if a name that is not in use ends in a predicate that is, and begins with a misspelt one.
+func refuseMisspeltReference(r query.Reader, name string) error {
+	for head, rest := range splitsAtDots(name) {
+		endsInUse, err := isInUse(r, rest)
+		if err == nil && endsInUse {
+			err = refuseMisspelt(r, clause{Predicate: head})
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil

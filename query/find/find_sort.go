@@ -58,7 +58,9 @@ func (a sortKey) compare(b sortKey, descending bool) int {
 
 // Ranking counts any number of matches, and keeps only the first ones in order.
 type Ranking struct {
-	scales     []*measure.Reader
+	scales []*measure.Reader
+	// order, unless it is nil, ranks the allowed values, which come before all others.
+	order      *measure.Order
 	descending bool
 	most       int
 	Total      int
@@ -67,6 +69,8 @@ type Ranking struct {
 	kinds map[sortKey]ranked
 	// texts are values that look like amounts but are sorted as texts.
 	texts nameSample
+	// unranked are some of the values that have no place in the order.
+	unranked nameSample
 }
 
 type ranked struct {
@@ -84,7 +88,7 @@ func (r *Ranking) compare(a, b ranked) int {
 
 // Add takes a match with the values that it is sorted by.
 func (r *Ranking) Add(subject string, held []assertion.ObjectValue) {
-	key := sortKeyOf(r.scales, held)
+	key := r.keyOf(held)
 	match := ranked{subject, key}
 	r.Total, r.kept = r.Total+1, append(r.kept, match)
 	if len(r.kept)/2 > r.most {
@@ -100,6 +104,21 @@ func (r *Ranking) Add(subject string, held []assertion.ObjectValue) {
 	if digit := strings.IndexAny(key.text, "0123456789"); digit == 0 || digit > 0 && strings.ContainsAny(key.text[:digit], "$€£") {
 		r.texts.add(key.written)
 	}
+}
+
+func (r *Ranking) keyOf(held []assertion.ObjectValue) sortKey {
+	key := sortKeyOf(r.scales, held)
+	if r.order == nil || len(held) == 0 {
+		return key
+	}
+
+	if rank, ranked := r.order.Rank(held[0]); ranked {
+		return sortKey{scale: -1, low: float64(rank), high: float64(rank)}
+	}
+	if !isPlaceholder(held[0]) {
+		r.unranked.add(key.written)
+	}
+	return key
 }
 
 func (r *Ranking) trim() {
@@ -125,6 +144,9 @@ func (r *Ranking) Notes(predicate string) (notes []string) {
 	}
 	if hasAmounts && len(kinds) > 1 {
 		notes = append(notes, fmt.Sprintf("%s has values that cannot be compared, such as %s; each kind is sorted by itself", predicate, quoteSome(kinds)))
+	}
+	if r.unranked.count > 0 {
+		notes = append(notes, fmt.Sprintf("%s has values that are not among its ordered ones, such as %s; they come last", predicate, query.QuoteAll(r.unranked.first)))
 	}
 	if len(r.texts.first) > 1 {
 		notes = append(notes, fmt.Sprintf("%s has values that are sorted as texts, not as numbers, such as %s", predicate, query.QuoteAll(r.texts.first)))

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -41,9 +40,7 @@ type FollowRequest struct {
 // Follow returns the chains of answers along a path.
 func Follow(r query.Reader, req FollowRequest) (*v1.FollowResponse, error) {
 	r.Scope = cmp.Or(req.Scope, r.Scope)
-	if strings.HasSuffix(r.Scope, "/") {
-		req.Scope = r.Scope
-	}
+	req.Scope = cmp.Or(textScope(r), req.Scope)
 	hurried, cancel := r.Within(req.Patience)
 	defer cancel()
 	w := newWalker(hurried, req)

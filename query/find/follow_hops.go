@@ -49,18 +49,36 @@ func newWalker(r query.Reader, req FollowRequest) *walker {
 func (w *walker) cut(note string) { w.cuts = query.Union(w.cuts, []string{note}) }
 
 // scoped is the subject that a text names within the request's scope.
-func (w *walker) scoped(name string) string {
-	return w.request.Scope + strings.TrimPrefix(name, w.request.Scope)
+func (w *walker) scoped(name string) string { return inScope(w.request.Scope, name) }
+
+func (w *walker) subjectOf(value assertion.ObjectValue) string {
+	return subjectOf(w.Reader, w.request.Scope, value)
 }
 
-// subjectOf is the subject that a value names, "" if it names none that the reader may visit.
-func (w *walker) subjectOf(value assertion.ObjectValue) string {
-	name, isReference := value.Reference()
-	if !isReference {
-		plain := lens.Rules{Description: &assertion.Schema{Type: assertion.TypeCode}} // a number is a name without its unit
-		name = w.scoped(strings.TrimSpace(plain.Words(lens.Value{Object: value})))
+// textScope is the scope in which a text names a subject: that of the reader, if it ends in a slash.
+func textScope(r query.Reader) string {
+	if strings.HasSuffix(r.Scope, "/") {
+		return r.Scope
 	}
-	if isPlaceholder(value) || !w.Sees(name) || len(name) > assertion.MaxURIBytes || strings.ContainsRune(name, 0) {
+	return ""
+}
+
+func inScope(scope, name string) string { return scope + strings.TrimPrefix(name, scope) }
+
+// nameIn is the name that a value stands for in a scope.
+func nameIn(scope string, value assertion.ObjectValue) string {
+	if name, isReference := value.Reference(); isReference {
+		return name
+	}
+
+	plain := lens.Rules{Description: &assertion.Schema{Type: assertion.TypeCode}} // a number is a name without its unit
+	return inScope(scope, strings.TrimSpace(plain.Words(lens.Value{Object: value})))
+}
+
+// subjectOf is the subject that a value names in a scope, "" if it names none that the reader may visit.
+func subjectOf(r query.Reader, scope string, value assertion.ObjectValue) string {
+	name := nameIn(scope, value)
+	if isPlaceholder(value) || !r.Sees(name) || len(name) > assertion.MaxURIBytes || strings.ContainsRune(name, 0) {
 		return ""
 	}
 	return name
@@ -142,33 +160,46 @@ func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
 	return hops, nil
 }
 
-// forwardsRespelled is forwards under another spelling of a name. Values that differ in case are
-// one, so the spelling that an answer shows need not be that of the subject. A short name that is
-// a subject itself is never taken for another, as CO is not Co, and neither is any identifier.
+// forwardsRespelled is forwards under another spelling of a name.
 func (w *walker) forwardsRespelled(name, predicate string) ([]v1.Hop, error) {
-	spellings, err := w.WithSpellings(&query.SubjectField, []string{name})
+	others, err := respellings(w.Reader, name)
 	if err != nil {
 		return nil, err
 	}
-	for _, other := range spellings[1:] {
-		uses := 0
-		if spelling.SameSubject(other, w.Scope) != spelling.SameSubject(name, w.Scope) {
-			if spelling.HasIdentifier(strings.TrimPrefix(name, w.Scope)) {
-				continue
-			}
-			if uses, err = w.Uses(&query.SubjectField, name, 1); err != nil {
-				return nil, err
-			}
-		}
-		if uses > 0 || !w.Sees(other) {
-			continue
-		}
+
+	for _, other := range others {
 		if hops, err := w.hopsFrom(step{other, predicate, false}, false); err != nil || len(hops) > 0 {
 			w.respelled = query.Union(w.respelled, []string{other})
 			return hops, err
 		}
 	}
 	return nil, nil
+}
+
+// respellings returns the other subjects that a value may mean by a name. Values that differ in case are
+// one, so the spelling that an answer shows need not be that of the subject. A short name that is
+// a subject itself is never taken for another, as CO is not Co, and neither is any identifier.
+func respellings(r query.Reader, name string) (others []string, _ error) {
+	spellings, err := r.WithSpellings(&query.SubjectField, []string{name})
+	if err != nil {
+		return nil, err
+	}
+
+	for _, other := range spellings[1:] {
+		uses := 0
+		if spelling.SameSubject(other, r.Scope) != spelling.SameSubject(name, r.Scope) {
+			if spelling.HasIdentifier(strings.TrimPrefix(name, r.Scope)) {
+				continue
+			}
+			if uses, err = r.Uses(&query.SubjectField, name, 1); err != nil {
+				return nil, err
+			}
+		}
+		if uses == 0 && r.Sees(other) {
+			others = append(others, other)
+		}
+	}
+	return others, nil
 }
 
 // backwards returns a hop for each subject from which a hop forwards would lead to an entity.

@@ -29,6 +29,7 @@ func TestScenarios(t *testing.T) {
 func findCommand(c *scenario.Call) (any, error) {
 	req := find.FindRequest{Ask: c.Ask(), Lens: c.Lens(), Where: c.Texts("where"), Show: c.Texts("show"), Window: c.Window(10), Patience: c.Patience()}
 	req.Sort, req.Descending = strings.CutPrefix(c.Text("sort"), "-")
+	req.Lenient = c.Flag("lenient")
 	return scenario.Read(c, find.Find, req)
 }
 

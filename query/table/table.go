@@ -1,11 +1,13 @@
 package table
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -48,8 +50,26 @@ type TableRequest struct {
 	// Typed gives the table a schema, and cells that keep to it. With Strict, a cell that does not fit
 	// is an error instead of a note.
 	Typed, Strict bool
+	// Beside, unless it is empty, is a hop to make a further column of. It selects no rows.
+	Beside string
 	// IDs adds the ids that each source has for a row of matched records.
 	IDs bool
+}
+
+// Selecting returns the request by which conditions and columns are read. With Entities, its prefix is the one that they share.
+func (req TableRequest) Selecting() find.FindRequest {
+	f := req.FindRequest
+	for i, name := range req.Entities {
+		name = strings.TrimSuffix(name, "*")
+		if i == 0 {
+			f.Filter.Subject = name
+		}
+		for !strings.HasPrefix(name, f.Filter.Subject) {
+			f.Filter.Subject = f.Filter.Subject[:len(f.Filter.Subject)-1]
+		}
+		f.Filter.SubjectPrefix = f.Filter.Subject != ""
+	}
+	return f
 }
 
 // Table is a request that was found valid. It can be written once, while its Reader is valid.
@@ -105,8 +125,11 @@ func (m *Maker) Table(r query.Reader, req TableRequest) (*Table, error) {
 	}
 
 	table.plain = !retracted && r.KnownAt == nil && !query.Narrowed(req.Filter) && req.Lens.Name() == query.DefaultLens
-	table.selection, err = find.Select(r, req.Filter, req.Where)
+	table.selection, err = find.Select(r, req.Selecting())
 	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(table.selection.Add(r, "verdict_on", req.VerdictOn), table.selection.Add(r, "by", req.Beside)); err != nil {
 		return nil, err
 	}
 	return table, nil
@@ -121,7 +144,7 @@ func (t *Table) AwaitNeeds() error {
 		}
 		t.end.Notes = notes
 	}
-	return t.r.NeedTruthFor(t.req.Lens, t.req.Show)
+	return t.r.NeedTruthFor(t.req.Lens, t.predicatesBehind(t.req.Show))
 }
 
 // Write sends the header, the rows and the end. It may take longer than other reads, so it has a
@@ -252,11 +275,10 @@ var errPageFull = errors.New("the page is full")
 
 // sorted visits the matches from the page's offset up to end.
 func (t *Table) sorted(entities pass.Walk, end int, visit func(string) error) error {
-	_, description, err := t.r.PredicateNames(t.req.Sort)
+	order, err := t.selection.NewRanking(t.r, end)
 	if err != nil {
 		return err
 	}
-	order := find.NewRanking(find.ScalesOf(description), t.req.Descending, end)
 	err = pass.InOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
 		t.record(name, m)
 		if m.matches {
@@ -301,9 +323,16 @@ func (t *Table) hasVerdict(r query.Reader, name string) (_ bool, err error) {
 		predicates, err = pass.WithoutAgentName(r, t.req.Filter.Subject, name, []string{t.req.VerdictOn})
 	}
 	if err == nil {
-		err = pass.ReadAhead(r, t.req.About(name, ""), predicates)
+		err = pass.ReadAhead(r, t.req.About(name, ""), t.onRow(predicates))
 	}
 	for i := 0; i < len(predicates) && err == nil; i++ {
+		if t.selection.Hop(predicates[i]) != nil {
+			if selected, err := t.hopHasVerdict(r, name, predicates[i]); selected || err != nil {
+				return selected, err
+			}
+			continue
+		}
+
 		var resolution *lens.Resolution
 		var q query.QuestionInput
 		q, resolution, err = r.ResolveValues(t.req.About(name, predicates[i]), t.req.Lens)
@@ -312,15 +341,15 @@ func (t *Table) hasVerdict(r query.Reader, name string) (_ bool, err error) {
 		} else if q.Truncated {
 			t.partlyTested.Store(true)
 		}
-		if err == nil && t.selectsVerdict(resolution.Judgement) {
+		if err == nil && t.selectsVerdict(resolution.Judgement.Verdict, resolution.Judgement.Waits()) {
 			return true, nil
 		}
 	}
 	return false, err
 }
 
-func (t *Table) selectsVerdict(j *lens.Judgement) bool {
-	return slices.Contains(t.req.Verdicts, string(j.Verdict)) || j.Waits() && slices.Contains(t.req.Verdicts, v1.VerdictOpen)
+func (t *Table) selectsVerdict(verdict lens.AnswerVerdict, waits bool) bool {
+	return slices.Contains(t.req.Verdicts, string(verdict)) || waits && slices.Contains(t.req.Verdicts, v1.VerdictOpen)
 }
 
 // columnsOf returns the columns that may have an answer for an entity.
@@ -345,7 +374,7 @@ var everyPredicate = []string{""}
 // shown is what a row reads.
 func (t *Table) shown() pass.ReadAheadPlan {
 	if len(t.req.Show) > 0 {
-		return pass.ReadAheadPlan{Ask: t.req.Ask, Predicates: t.req.Show}
+		return pass.ReadAheadPlan{Ask: t.req.Ask, Predicates: t.onRow(t.req.Show)}
 	}
 	return pass.ReadAheadPlan{Ask: t.req.Ask, Predicates: everyPredicate}
 }
@@ -365,11 +394,21 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 	}
 
 	row.cells = make(map[string]v1.TableCell, len(predicates))
+	if t.req.Beside != "" {
+		predicates = append(predicates, t.req.Beside)
+	}
 	for _, predicate := range predicates {
+		if hop := t.selection.Hop(predicate); hop != nil {
+			if err := t.addHopCell(r, name, hop, &row); err != nil {
+				return row, err
+			}
+			continue
+		}
+
 		a := t.req.About(name, predicate)
 		q, resolution, err := resolve(a, t.req.Lens)
 		if err == nil && hasCell(&q, resolution) {
-			row.cells[predicate], err = t.cell(r, a, &q, resolution, &row)
+			row.cells[predicate], err = t.cell(r, t.columns[predicate], a, &q, resolution, &row)
 		}
 		if err != nil {
 			return row, err
@@ -399,7 +438,7 @@ func (t *Table) namedPredicates() []string {
 	for _, c := range t.selection.Conditions {
 		named = query.Union(named, []string{c.Predicate})
 	}
-	return query.Union(named, []string{t.req.Sort, t.req.VerdictOn})
+	return t.predicatesBehind(append(named, t.req.Sort, t.req.VerdictOn))
 }
 
 // rulesNote says how many cells standing rules decide, and in how many of them they overrule the other sources.

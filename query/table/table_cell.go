@@ -132,12 +132,12 @@ func (t *Table) expiredCell(r query.Reader, a query.Ask, q *query.QuestionInput,
 }
 
 // cell puts a resolved question into the form of a table. It decides nothing.
-func (t *Table) cell(r query.Reader, a query.Ask, q *query.QuestionInput, resolution *lens.Resolution, row *tableRow) (v1.TableCell, error) {
+func (t *Table) cell(r query.Reader, column *tableColumn, a query.Ask, q *query.QuestionInput, resolution *lens.Resolution, row *tableRow) (v1.TableCell, error) {
 	if q.Expired != nil {
 		return t.expiredCell(r, a, q, resolution)
 	}
 
-	j, column := resolution.Judgement, t.columns[a.Filter.Predicate]
+	j := resolution.Judgement
 	shown, cell := q.Taken(j), v1.TableCell{Verdict: string(j.Verdict)}
 	if len(shown) < len(j.Shown) {
 		row.tied++

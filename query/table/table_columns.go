@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/load/paging"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/pass"
@@ -38,12 +39,18 @@ func (t *Table) header(entities pass.Walk) (_ *v1.TableHeader, sample pass.Walk,
 		return nil, nil, err
 	}
 	header := &v1.TableHeader{Columns: []v1.TableColumn{}, Lens: t.req.Lens.Name(), Index: t.r.Index()}
+	if t.req.Beside != "" {
+		names = append(slices.Clone(names), t.req.Beside)
+	}
 	for _, name := range names {
-		_, description, err := t.r.PredicateNames(name)
+		description, err := t.selection.Schema(t.r, name)
 		if err != nil {
 			return nil, nil, err
 		}
 		t.columns[name] = newTableColumn(name, description, t.req.Typed)
+		if hop := t.selection.Hop(name); hop != nil && hop.ManyTargets {
+			t.columns[name].List = t.req.Typed
+		}
 		header.Columns = append(header.Columns, t.columns[name].TableColumn)
 	}
 	return header, sample, nil
@@ -259,6 +266,10 @@ func (t *Table) statedPredicates(r query.Reader, name string) (_ []string, compl
 
 // isAnswered reports whether a question has an answer. Most need not be resolved for that.
 func (t *Table) isAnswered(r query.Reader, name, predicate string) (bool, error) {
+	if t.selection.Hop(predicate) != nil {
+		q, err := t.selection.ToTest(r, name, predicate)
+		return err == nil && (q.Verdict != lens.Unclaimed || q.Expired), err
+	}
 	if t.plain {
 		if ok, err := t.plainlyAnswered(r, name, predicate); ok || err != nil {
 			return ok, err

@@ -184,12 +184,11 @@ func (t *Table) toTest(r query.Reader, name, predicate string) (find.Tested, err
 		return find.Tested{}, err
 	}
 
-	a := t.req.About(name, predicate)
-	if err := pass.ReadAhead(r, a, []string{predicate}); err != nil {
+	if err := pass.ReadAhead(r, t.req.About(name, ""), []string{t.selection.OnRow(predicate)}); err != nil {
 		return find.Tested{}, err
 	}
 
-	q, err := find.ToTest(r, a, t.req.Lens)
+	q, err := t.selection.ToTest(r, name, predicate)
 	if q.Truncated && !q.Expired {
 		t.partlyTested.Store(true)
 	}

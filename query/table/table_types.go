@@ -153,7 +153,7 @@ func (t *Table) noteMisfits() {
 		}
 		columns++
 		if columns <= maxMisfitNotes {
-			t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that do not fit the type %s of the column %.80q: %d, such as %s; formats with types need strict=false, and then leave them out",
+			t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that do not fit the type %s of the column %.80q: %d, such as %s; Parquet, SQL and DataFrames need strict=false, and then leave them out",
 				c.Type, name, c.misfits, c.example))
 		}
 	}

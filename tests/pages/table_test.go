@@ -181,3 +181,24 @@ func TestTheExampleTableIsLoadedOnceAndCanBeUndone(t *testing.T) {
 	b.counted("/").shows("no answers yet").press("Load the example table").shows("is loaded")
 	b.counted("/").shows(loaded)
 }
+
+func TestATableFollowsAReference(t *testing.T) {
+	s := start(t, 1)
+	s.must(s.api.ChangePredicate(t.Context(), "advisory", map[string]any{"type": "entity"}))
+	s.must(s.api.ChangePredicate(t.Context(), "severity", map[string]any{"allow": []string{"LOW", "MEDIUM", "HIGH"}, "ordered": true}))
+	s.stateAll("ada", []*client.ClaimBuilder{
+		draft("ADV-1", "severity", assertion.Text("HIGH"), "The vendor"), draft("ADV-2", "severity", assertion.Text("LOW"), "The vendor"),
+		draft("shop", "advisory", assertion.Reference("ADV-1"), "A scanner"), draft("blog", "advisory", assertion.Reference("ADV-2"), "A scanner"),
+	})
+
+	b := s.signIn(rootKey)
+	const view = "/console/table?show=advisory.severity&column=advisory.severity&op=%3E&value=LOW"
+	table := b.open(view).shows("1 subject in 1 column")
+	table.evidence("HIGH").shows("The vendor")
+	if got := fmt.Sprint(table.subjects(), table.file()[1]); got != "[shop] [shop HIGH single_source ]" {
+		t.Errorf("the table and its file have %s", got)
+	}
+
+	b.open(view + "&column=severty&op=missing&value=").status(http.StatusBadRequest).shows("Accept a column that looks misspelt")
+	b.open(view+"&column=severty&op=missing&value=&strict=false").shows("1 subject in 1 column", "has neither claims nor a schema")
+}

@@ -112,8 +112,9 @@ func (o output) checkPath(reserved []string) error {
 func checkConditions(ctx context.Context, j *job.Job) error {
 	lookUp := func(name string) (*assertion.Schema, bool, error) { return j.Predicate(ctx, name) }
 	for _, o := range j.Outputs {
+		lenient := slices.Contains(o.Options["strict"], "false")
 		for _, condition := range o.Options["where"] {
-			if err := find.CheckCondition(table.CleanName(condition), lookUp); err != nil {
+			if err := find.CheckCondition(table.CleanName(condition), lenient, lookUp); err != nil {
 				return fmt.Errorf("output %s: %w", o.Path, err)
 			}
 		}

@@ -14,6 +14,9 @@ import (
 	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
+// lenientUsage says what --strict=false does to the names in conditions.
+const lenientUsage = "a likely typing error in a predicate is only noted"
+
 func FindCommand(a *shell.App) *cobra.Command {
 	var f shell.AnswerFlags
 	var q client.FindQuery
@@ -24,7 +27,10 @@ func FindCommand(a *shell.App) *cobra.Command {
 A condition is a predicate, one of : = != < <= > >= ~ (contains), and a value.
 A predicate alone asks for any answer, and class=[A, B] for one of several values.
 With a leading !, as in !price, it keeps the subjects that fail it, and needs
-another condition beside it. Put conditions in single quotes for the shell.`,
+another condition beside it. Put conditions in single quotes for the shell.
+
+In a condition, --show and --sort, advisory.severity is the severity of the subject
+that advisory refers to, if that predicate has the type entity.`,
 		Example: `  stemectl answer find 'nausea_rate<20' --sort nausea_rate --lens authority
   stemectl answer find drug_class:GLP1ReceptorAgonist --show nausea_rate
   stemectl answer find 'drug_class=[SSRI, SNRI]' '!boxed_warning'`,
@@ -36,6 +42,7 @@ another condition beside it. Put conditions in single quotes for the shell.`,
 			if q.Query, err = f.Query(); err != nil {
 				return err
 			}
+			q.Lenient = shell.AcceptsLoss(cmd)
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.FindResponse, err error) {
 				if a.WantsAll(cmd) {
 					got, err = allMatches(ctx, c, q)
@@ -50,6 +57,7 @@ another condition beside it. Put conditions in single quotes for the shell.`,
 		},
 	}
 	f.Add(cmd)
+	cmd.Flags().Lookup("strict").Usage = "with --strict=false, " + lenientUsage + ", and a file is written even if it lacks expired or truncated answers"
 	cmd.Flags().StringArrayVar(&q.Where, "where", nil, "a condition, like an argument; may be repeated")
 	cmd.Flags().StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
 	cmd.Flags().StringArrayVar(&q.Show, "show", nil, "another predicate to show; may be repeated")

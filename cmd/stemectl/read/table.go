@@ -26,8 +26,8 @@ applied. The file appears only once it is complete. Without FILE, or with -, the
 output. A terminal shows its first 50 rows in columns, unless you give --format, and marks the cells
 that wait for a decision. Conditions and sorting are those of "stemectl answer find".
 
-In Parquet, SQL and xlsx, a column has the type that its predicate's schema gives. The command
-fails if a cell does not fit that, or in any format if an answer is expired or truncated.`,
+In Parquet, SQL and xlsx, a column has the type that its predicate's schema gives. A workbook
+keeps a cell that does not fit that, and the others fail. Any format fails if an answer is expired or truncated.`,
 		Example: `  stemectl table drugs.parquet --verdicts --sources
   stemectl table --contains glutide
   stemectl table --where 'nausea_rate<20' --sort -nausea_rate --show nausea_rate --limit 10`,
@@ -50,6 +50,7 @@ fails if a cell does not fit that, or in any format if an answer is expired or t
 			if err != nil {
 				return err
 			}
+			q.Lenient = shell.AcceptsLoss(cmd)
 			return out.Check()
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -69,13 +70,13 @@ fails if a cell does not fit that, or in any format if an answer is expired or t
 	flags.StringVar(&q.Contains, "contains", "", "only subjects that have a name or a label with these words in it, in any case")
 	flags.StringArrayVar(&q.Where, "where", nil, "a condition such as 'price<200', 'class=[A, B]' or '!price' (is missing); may be repeated")
 	flags.StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
-	flags.StringArrayVar(&q.Show, "show", nil, "a predicate to make a column of; may be repeated (default: all)")
+	flags.StringArrayVar(&q.Show, "show", nil, "a predicate to make a column of, or one through a reference as in advisory.severity; may be repeated (default: all)")
 	flags.BoolVar(&layout.Verdicts, "verdicts", false, "add a column PREDICATE.verdict for each predicate")
 	flags.BoolVar(&layout.Sources, "sources", false, "add a column PREDICATE.sources for each predicate")
 	flags.BoolVar(&layout.Rules, "rules", false, "add a column PREDICATE.rule, which names the standing rule that chose the value")
 	flags.StringVar(&out.Format, "format", "", "csv, ndjson, parquet, sql (for SQLite) or xlsx (default: by the file's extension, else csv)")
 	flags.BoolVar(&q.IDs, "ids", false, "add a column SOURCE.id for each source whose records a job has matched")
-	flags.Lookup("strict").Usage = "fail in any format if a cell does not fit its predicate's type; --strict=false writes a file even if it loses values"
+	flags.Lookup("strict").Usage = "fail in any format if a cell does not fit its predicate's type; with --strict=false, a file is written even if it loses values, and " + lenientUsage
 	out.AddCSVFlag(cmd)
 	return cmd
 }

@@ -15,6 +15,7 @@ func VerdictsCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	var cells client.TableQuery
 	var by string
+	var strict bool
 	cmd := &cobra.Command{
 		Use: "verdicts", Short: "Count the answers by verdict, for each predicate or group and in total",
 		Example: "  stemectl answer verdicts\n  stemectl answer verdicts --subject 'Sema*'\n  stemectl answer verdicts --by nausea_rate --where 'nausea_rate<50'",
@@ -28,7 +29,7 @@ func VerdictsCommand(a *shell.App) *cobra.Command {
 			}
 
 			read := func(c *client.Client, ctx context.Context, page client.Query) (*v1.VerdictsResponse, error) {
-				cells.Query = page
+				cells.Query, cells.Lenient = page, !strict
 				return c.TableVerdicts(ctx, cells, by)
 			}
 			return verdictPages.Call(a, cmd, read, q, func(w io.Writer, got *v1.VerdictsResponse) {
@@ -45,6 +46,7 @@ func VerdictsCommand(a *shell.App) *cobra.Command {
 	flags.StringArrayVar(&cells.Where, "where", nil, "count only the rows that meet a condition such as 'price<200'; may be repeated")
 	flags.StringArrayVar(&cells.Show, "show", nil, "count only the answers for this predicate; may be repeated")
 	flags.StringVar(&by, "by", "", "count in groups of rows, by their value for this predicate")
+	flags.BoolVar(&strict, "strict", true, "with --strict=false, "+lenientUsage)
 	f.AddKnownAt(cmd, "count what was committed by this time: "+shell.EndForms)
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of predicates or groups (1 to 1000)")
 	shell.AddCursor(cmd, &f.Cursor)

@@ -103,6 +103,7 @@ func descriptionTexts(p *assertion.Schema) []string {
 		{p.Unit != "", "unit " + p.Unit},
 		{p.Tolerance != "", "tolerance " + p.Tolerance},
 		{len(p.Allow) > 0, "allowing " + shell.Shorten(strings.Join(p.Allow, ","), shell.CellWidth)},
+		{p.Ordered, "in that order"},
 		{p.Changes, "changes over time"},
 		{p.RivalsWithin != "", "rivals within " + p.RivalsWithin},
 		{p.Decay != "", "ageing " + p.Decay},

@@ -67,6 +67,9 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 						if len(d.Allow) > 0 {
 							values += ", allow " + shell.Shorten(strings.Join(d.Allow, ","), shell.CellWidth)
 						}
+						if d.Ordered {
+							values += ", ordered"
+						}
 						if len(d.Prefer) > 0 {
 							values += ", prefer " + shell.Shorten(strings.Join(d.Prefer, " then "), shell.CellWidth)
 						}
@@ -112,6 +115,7 @@ func predicateSetCommand(a *shell.App) *cobra.Command {
 part, as in --unit '' or --many=false, and a new type drops what cannot go with it.`,
 		Example: `  stemectl names predicate set nausea_rate --type number --unit % --alias "nausea incidence"
   stemectl names predicate set nausea_rate --allow "0 to 100"
+  stemectl names predicate set severity --allow LOW,MEDIUM,HIGH,CRITICAL --ordered
   stemectl names predicate set treats --many --type entity
   stemectl names predicate set price --changes --rivals-within 1h
   stemectl names predicate set currency --prefer codes,geonames`,
@@ -142,6 +146,7 @@ part, as in --unit '' or --many=false, and a new type drops what cannot go with 
 	flags.StringVar(&kind, "type", "", "type of its values: text, number, integer, boolean, entity, date, code")
 	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h, or a currency such as USD")
 	flags.StringSliceVar(&p.Allow, "allow", nil, "the possible values or ranges, as in red,green or '0 to 100' or '>=0'; set and editions refuse others")
+	flags.BoolVar(&p.Ordered, "ordered", false, "the allowed values go from the lowest to the highest, which conditions and sorting follow")
 	flags.BoolVar(&many, "many", false, "a subject can have several values that do not contradict each other")
 	flags.BoolVar(&p.Changes, "changes", false, "the value changes over time, so the newest one holds; cannot be combined with --many")
 	flags.StringVar(&p.RivalsWithin, "rivals-within", "", "with --changes, statements within this time are rivals: 0s, 30m, 1h (default: a day)")

@@ -51,6 +51,8 @@ type Address struct {
 	// By is the column by whose values the rows are counted, in place of being listed.
 	By   string
 	Page int
+	// Lenient accepts a column that looks misspelt.
+	Lenient bool
 }
 
 // Filter is a condition on a column.
@@ -82,7 +84,7 @@ func (f Filter) condition() string {
 // Parse returns as much as it could read, also with an error.
 func Parse(params url.Values) (a Address, err error) {
 	a = Address{Show: Lines(params["show"]), Entities: Lines(params["entity"]), Verdict: params.Get("verdict"), Sort: params.Get("sort"), Page: 1}
-	a.By = params.Get("by")
+	a.By, a.Lenient = params.Get("by"), params.Get("strict") == "false"
 	// People who know the prefix NAME* also try *WORD*.
 	a.Contains = strings.Trim(params.Get("find"), "* \t")
 	if len(a.Entities) == 1 && strings.HasPrefix(a.Entities[0], "*") && strings.Trim(a.Entities[0], "*") != "" {
@@ -160,6 +162,9 @@ func (a Address) String() string {
 			params.Set(name, value)
 		}
 	}
+	if a.Lenient {
+		params.Set("strict", "false")
+	}
 	if a.Page > 1 {
 		params.Set("page", strconv.Itoa(a.Page))
 	}
@@ -209,7 +214,7 @@ func (a Address) Without(filter int) string {
 // Query asks for the rows of all pages. The caller adds the imports of the data set.
 func (a Address) Query() (q client.TableQuery) {
 	q.Entities, q.Show, q.Sort, q.Lens, q.VerdictOn = a.Entities, a.Show, a.Sort, a.Lens, a.VerdictOn
-	q.Contains = a.Contains
+	q.Contains, q.Lenient = a.Contains, a.Lenient
 	if a.Prefix() != "" { // as a subject, a prefix may select any number
 		q.Entities, q.Subject = nil, a.Entities[0]
 	}

@@ -113,3 +113,23 @@ def test_a_sheet_and_a_form_cannot_share_a_preferred_source(
     db.import_dataframe(sheet, name, keyring=tmp_path)
     with pytest.raises(StemeDBError, match="would ignore the value"):
         form.set(name + "/kettle", name, 40)
+
+
+def test_a_condition_follows_a_reference_and_an_order(db: Client, key: Key, name: str) -> None:
+    advisory, severity = f"{name}_advisory", f"{name}_severity"
+    db.describe_predicate(advisory, type="entity")
+    db.describe_predicate(severity, allow=["LOW", "MEDIUM", "HIGH"], ordered=True)
+    writer = db.writer(name, key=key)
+    for level in ("LOW", "HIGH"):
+        writer.set(f"{name}:{level}", severity, level)
+        writer.set(f"{name}/{level}", advisory, f"{name}:{level}")
+
+    where = (f"{advisory}.{severity}>=MEDIUM", f"!{severity}s")
+    with pytest.raises(StemeDBError, match="strict=false"):
+        db.find(*where)
+    assert [m["subject"] for m in db.find(*where, strict=False)["matches"]] == [f"{name}/HIGH"]
+    assert [page["total"] for page in db.find_pages(*where, strict=False)] == [1]
+    assert [row["subject"] for row in db.rows(*where, strict=False)] == [f"{name}/HIGH"]
+
+    counts = db.verdicts(where=where, by=f"{advisory}.{severity}", strict=False)
+    assert [group["value"] for group in counts["groups"]] == ["HIGH"]

@@ -276,7 +276,10 @@ export class Client {
     return this.#transport.json({ ...options, method: "POST", path: "/v1/search", ...this.#fresh(query), body });
   }
 
-  /** Subjects whose answers meet conditions, such as `where: ["class=[A, B]", "price<20", "!warning"]`. */
+  /**
+   * Subjects whose answers meet conditions, such as `where: ["class=[A, B]", "price<20", "!warning"]`.
+   * `advisory.severity` is the severity of the subject that `advisory` refers to.
+   */
   find(query: Query<"/v1/find">, options?: CallOptions): Promise<Answer<"/v1/find">> {
     return this.#read("/v1/find", query, options);
   }

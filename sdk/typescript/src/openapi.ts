@@ -2441,6 +2441,8 @@ export interface components {
              * @enum {string}
              */
             verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none" | "quotation" | "outdated";
+            /** @description Set if `predicate` is a column that passes through a reference, such as advisory.severity. */
+            via?: components["schemas"]["Via"];
             voices: number;
         };
         /** @description Answers GET /v1/answer. */
@@ -2520,6 +2522,8 @@ export interface components {
              * @enum {string}
              */
             verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none" | "quotation" | "outdated";
+            /** @description Set if `predicate` is a column that passes through a reference, such as advisory.severity. */
+            via?: components["schemas"]["Via"];
             voices: number;
         };
         /** @description One source behind a value. */
@@ -2827,6 +2831,8 @@ export interface components {
             claims: components["schemas"]["Hash"][];
             /** @description How fresh that state had to be. */
             consistency: string;
+            /** @description A condition or a column passed through a reference, so that the read may have reached any subject that its API key can see. */
+            followed_references?: boolean;
             /** @description Present if the record stands for no read, but for a time from which reads may be missing. */
             gap?: components["schemas"]["AuditGap"];
             /** @description Names the record: the node that answered, a dash, and a number that grows with time. */
@@ -5137,6 +5143,8 @@ export interface components {
             loose_text?: boolean | null;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             name: string;
+            /** @description `allow` lists plain values from the lowest to the highest, as in LOW, MEDIUM, HIGH. Conditions and sorting follow that order. It changes no answer. */
+            ordered?: boolean | null;
             /** @description Sources, by name or hash, of which the first that answers a question gives its value. They stay if a write leaves the field out, and an empty list clears them. */
             prefer?: string[] | null;
             /** @description Takes the description back, with its standing rules. */
@@ -5176,6 +5184,8 @@ export interface components {
             loose_text?: boolean;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             name: string;
+            /** @description `allow` lists plain values from the lowest to the highest, as in LOW, MEDIUM, HIGH. Conditions and sorting follow that order. It changes no answer. */
+            ordered?: boolean;
             /** @description Sources, by name or hash, of which the first that answers a question gives its value. They stay if a write leaves the field out, and an empty list clears them. */
             prefer?: string[];
             /** @description Takes the description back, with its standing rules. */
@@ -6713,6 +6723,8 @@ export interface components {
             value: unknown;
             /** @enum {string} */
             verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "expired";
+            /** @description Set if the column passes through a reference, as advisory.severity does. */
+            via?: components["schemas"]["Via"];
         };
         /** @description A predicate of a table. */
         TableColumn: {
@@ -7069,6 +7081,16 @@ export interface components {
             predicate_count: number;
             /** @description A page of those with an answer, in the order of their main names. */
             predicates: components["schemas"]["PredicateVerdicts"][];
+        };
+        /** @description Names the questions behind a column that passes through a reference. The values, sources and rivals of such a column are those of its targets, and its verdict is the weakest of all these questions. */
+        Via: {
+            predicate: string;
+            /** @description The predicate of the row's subject that refers to the targets, and `verdict` is that of its answer. */
+            reference: string;
+            /** @description The subjects that it refers to and that have an answer for `predicate`. */
+            targets: string[];
+            /** @enum {string} */
+            verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged";
         };
         /** @description One voice behind an answer with what its claim weighs. */
         VoiceWeight: {
@@ -9889,7 +9911,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; or a predicate alone, for any answer. `class=[A, B]` accepts each listed value. A leading `!` keeps the subjects that fail the rest, as in `!price`, and needs another condition beside it. Repeat it for conditions that must all hold.
+                 * @description A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; or a predicate alone, for any answer. `class=[A, B]` accepts each listed value. A leading `!` keeps the subjects that fail the rest, as in `!price`, and needs another condition beside it. Repeat it for conditions that must all hold. Here and in `show` and `sort`, `advisory.severity` is the answer for `severity` of the subject that the answer for `advisory` refers to, if `advisory` has the type entity.
                  * @example [
                  *       "nausea_rate<30"
                  *     ]
@@ -9909,6 +9931,11 @@ export interface operations {
                 subject?: string;
                 /** @description Only subjects behind this name, which is the `next_after` of the previous page. Unlike `cursor`, it skips and repeats nothing if earlier subjects come or go. `total` and `cursor` then count from there. It cannot be combined with `sort`. */
                 after?: string;
+                /**
+                 * @description False turns the refusal of a likely typing error in a predicate into a note.
+                 * @example true
+                 */
+                strict?: boolean;
                 /**
                  * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
@@ -12216,7 +12243,7 @@ export interface operations {
                 /** @description A predicate to make a column of. May be repeated. Default: all that have an answer. Rows without an answer in these columns stay if any parameter selects rows, even `subject=*`. Otherwise a note counts them. */
                 show?: string[];
                 /**
-                 * @description A condition, as for /v1/find. Repeat it for conditions that must all hold.
+                 * @description A condition, as for /v1/find. Repeat it for conditions that must all hold. Here and in `show` and `sort`, `advisory.severity` is the answer for `severity` of the subject that the answer for `advisory` refers to, if `advisory` has the type entity.
                  * @example [
                  *       "nausea_rate<30"
                  *     ]
@@ -12253,7 +12280,7 @@ export interface operations {
                  */
                 ids?: boolean;
                 /**
-                 * @description By default a file is refused if it would lose a value: an expired or truncated answer, or in Parquet and xlsx a cell that does not fit the described type of its column. False accepts the loss. True refuses such a cell, and a time of day among dates, in every format.
+                 * @description By default a file is refused if it would lose a value: an expired or truncated answer, or in Parquet a cell that does not fit the described type of its column. False accepts the loss. True refuses such a cell, and a time of day among dates, in every format. False turns the refusal of a likely typing error in a predicate into a note.
                  * @example false
                  */
                 strict?: boolean;
@@ -12649,10 +12676,15 @@ export interface operations {
                  */
                 subject?: string;
                 /**
-                 * @description Also counts the rows in groups, by their value for this predicate. Empty cells form a group, a tie counts under its first value, and lists are refused.
+                 * @description Also counts the rows in groups, by their value for this predicate. Empty cells form a group, a tie counts under its first value, and lists are refused. It may pass through a reference, as in `advisory.severity`.
                  * @example nausea_rate
                  */
                 by?: string;
+                /**
+                 * @description False turns the refusal of a likely typing error in a predicate into a note.
+                 * @example true
+                 */
+                strict?: boolean;
                 /** @description A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`. */
                 entity?: string[];
                 /**
@@ -12669,7 +12701,7 @@ export interface operations {
                 /** @description A predicate to make a column of. May be repeated. Default: all that have an answer. Rows without an answer in these columns stay if any parameter selects rows, even `subject=*`. Otherwise a note counts them. */
                 show?: string[];
                 /**
-                 * @description A condition, as for /v1/find. Repeat it for conditions that must all hold.
+                 * @description A condition, as for /v1/find. Repeat it for conditions that must all hold. Here and in `show` and `sort`, `advisory.severity` is the answer for `severity` of the subject that the answer for `advisory` refers to, if `advisory` has the type entity.
                  * @example [
                  *       "nausea_rate<30"
                  *     ]

@@ -84,3 +84,22 @@ test("a set that a rule would ignore because of its key is refused", async () =>
   await assert.rejects(form.set("kettle", "price", 45), { code: "other_signer", stored: [] });
   assert.equal(logged.length, 0);
 });
+
+test("a condition follows a reference and an order", async () => {
+  const { db } = connect();
+  await db.describePredicate({ name: "advisory", type: "entity" });
+  await db.describePredicate({ name: "severity", allow: ["LOW", "MEDIUM", "HIGH"], ordered: true });
+  const scanner = db.writer("scanner", { key: await Key.generate() });
+  for (const level of ["LOW", "HIGH"]) {
+    await scanner.set(`advisory:${level}`, "severity", level);
+    await scanner.set(`finding/${level}`, "advisory", `advisory:${level}`);
+  }
+
+  const where = ["advisory.severity>=MEDIUM", "!severty"];
+  await assert.rejects(db.find({ where }), /strict=false/);
+  const { matches } = await db.find({ where, strict: false });
+  assert.deepEqual(
+    matches.map(({ subject, answers }) => [subject, answers[0]?.via?.targets]),
+    [["finding/HIGH", ["advisory:HIGH"]]],
+  );
+});

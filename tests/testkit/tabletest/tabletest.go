@@ -69,6 +69,7 @@ func Command(c *scenario.Call) (any, error) {
 	req.Sort, req.Descending = strings.CutPrefix(c.Text("sort"), "-")
 	req.After = c.Text("after")
 	req.Contains = c.Text("contains")
+	req.Lenient = c.Flag("lenient")
 	onlyNames := c.Flag("names")
 	var lines, names []string
 	err := c.Engine.With(c.Context, c.Options, func(r query.Reader) error {
@@ -120,6 +121,9 @@ func printRow(c *scenario.Call, row *v1.TableRow) string {
 		}
 		if cell.Rule != nil {
 			text += " (" + cell.Rule.String() + ")"
+		}
+		if cell.Via != nil {
+			text += fmt.Sprint(" via ", cell.Via.Targets)
 		}
 		if cell.Sources != nil {
 			text += fmt.Sprint(" from ", cell.Sources)

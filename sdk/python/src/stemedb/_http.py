@@ -177,6 +177,8 @@ async def read_json(node: str, reply: Reply) -> Any:
             "detail": f"HTTP status {reply.status} with the body {bytes(body[:200])!r}",
             "fix": f"check that {node} is a StemeDB node",
         }
+        if reply.status in (414, 431):
+            document["fix"] = "the request is too long; split a long list over several requests"
     raise APIError({**document, "status": reply.status}, node, header_number(reply, "Retry-After"))
 
 

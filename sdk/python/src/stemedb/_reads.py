@@ -196,6 +196,7 @@ class Reads:
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
         lens: str | None = None,
+        strict: bool | None = None,
         after: str | None = None,
         **options: Unpack[Read],
     ) -> types.FindResponse:
@@ -203,10 +204,13 @@ class Reads:
 
         "class=[A, B]" accepts either value. "!price" keeps those without a price, and needs
         another condition beside it, unlike in `table` and `rows`.
+        "advisory.severity" is the severity of the subject that `advisory` refers to.
+        With `strict=False`, a likely typing error in a predicate gives only a note.
         `after` is the `next_after` of the previous page.
         """
         query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}
-        return await self._get(types.FindResponse, "/v1/find", options, **query, after=after)
+        more = {"strict": strict, "after": after}
+        return await self._get(types.FindResponse, "/v1/find", options, **query, **more)
 
     async def find_pages(
         self,
@@ -215,6 +219,7 @@ class Reads:
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
         lens: str | None = None,
+        strict: bool | None = None,
         after: str | None = None,
         **options: Unpack[Read],
     ) -> AsyncGenerator[types.FindResponse]:
@@ -225,7 +230,8 @@ class Reads:
         query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}
 
         async def read(at: dict[str, Any]) -> ListPage[types.FindResponse, types.FindMatch]:
-            found = await self._get(types.FindResponse, "/v1/find", {**query, **options, **at})
+            parameters = {**query, "strict": strict, **options, **at}
+            found = await self._get(types.FindResponse, "/v1/find", parameters)
             return ListPage(
                 found, found["matches"], found.get("next_cursor"), found.get("next_after")
             )
@@ -267,7 +273,7 @@ class Reads:
         `entity` names several subjects or prefixes, in the place of `subject`.
         `contains` keeps the rows that have a name with these words in it, in any case.
         With `strict`, a cell that does not fit the described type of its column is an error.
-        With `strict=False`, a DataFrame may lack values.
+        With `strict=False`, a DataFrame may lack values, and a likely typing error is only noted.
         `ids` adds each source's own id to the rows of a job that matches records.
         `after` is the `next_after` of the previous page.
         """
@@ -375,15 +381,17 @@ class Reads:
         show: str | Sequence[str] | None = None,
         lens: str | None = None,
         known_at: Time | None = None,
+        strict: bool | None = None,
         **options: Unpack[Page],
     ) -> types.VerdictsResponse:
         """Count the cells of a table by verdict, in total and by predicate.
 
         `subject` is a prefix. `by` also counts the rows in `groups`, by their value for it.
+        With `strict=False`, a likely typing error in a predicate gives only a note.
         """
         query = {"where": where or None, "by": by, "show": show, "known_at": known_at, **options}
         return await self._get(
-            types.VerdictsResponse, "/v1/verdicts", query, subject=subject, lens=lens
+            types.VerdictsResponse, "/v1/verdicts", query, subject=subject, lens=lens, strict=strict
         )
 
     async def lint(

@@ -123,6 +123,7 @@ class Writes(Reads):
         With `loose_text=True`, accents and punctuation make no difference between texts.
         `rivals_within="1h"` shortens the day within which changing values are rivals.
         `allow="0 to 100"` or `allow=["red", "green"]` makes a writer's `set` refuse other values.
+        With `ordered=True`, conditions and sorting follow the order of `allow`, lowest first.
         `prefer=["a", "b"]` and `lens="recency"` are the standing rules.
         """
         for field in {"aliases", "allow", "prefer"} & description.keys():

@@ -541,6 +541,7 @@ class PredicateChange(TypedDict):
     loose_text: NotRequired[bool | None]
     rivals_within: NotRequired[str | None]
     allow: NotRequired[list[AllowItem] | None]
+    ordered: NotRequired[bool | None]
     prefer: NotRequired[list[PreferItem] | None]
     lens: NotRequired[str | None]
     removed: NotRequired[bool | None]
@@ -561,6 +562,7 @@ class PredicateContent(TypedDict):
     loose_text: NotRequired[bool]
     rivals_within: NotRequired[str]
     allow: NotRequired[list[AllowItem]]
+    ordered: NotRequired[bool]
     prefer: NotRequired[list[PreferItem]]
     lens: NotRequired[str]
     removed: NotRequired[bool]
@@ -1235,6 +1237,15 @@ class VerdictGroup(TypedDict):
     counts: VerdictCounts
 
 
+class Via(TypedDict):
+    reference: str
+    verdict: Literal[
+        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged"
+    ]
+    targets: list[str]
+    predicate: str
+
+
 class VoiceWeight(TypedDict):
     claim: Hash
     agent_id: AgentID
@@ -1460,6 +1471,7 @@ class AuditRecord(TypedDict):
     consistency: str
     claims: list[Hash]
     request_id: str
+    followed_references: NotRequired[bool]
     may_cover: NotRequired[bool]
     gap: NotRequired[AuditGap]
 
@@ -2358,6 +2370,7 @@ class Answer(TypedDict):
     reason: NotRequired[str]
     lens: NotRequired[str]
     rule: NotRequired[StandingRule]
+    via: NotRequired[Via]
     shown: NotRequired[list[AnswerValue]]
     against: NotRequired[list[AnswerValue]]
     compatible: NotRequired[list[AnswerValue]]
@@ -2982,6 +2995,7 @@ class TableCell(TypedDict):
     ]
     typed: NotRequired[TypedValue]
     rule: NotRequired[StandingRule]
+    via: NotRequired[Via]
     sources: NotRequired[list[str]]
     rivals: NotRequired[list[str]]
     answer: NotRequired[Answer]
@@ -3225,6 +3239,7 @@ class AnswerResponse(TypedDict):
     reason: NotRequired[str]
     lens: NotRequired[str]
     rule: NotRequired[StandingRule]
+    via: NotRequired[Via]
     shown: NotRequired[list[AnswerValue]]
     against: NotRequired[list[AnswerValue]]
     compatible: NotRequired[list[AnswerValue]]

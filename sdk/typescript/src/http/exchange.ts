@@ -88,7 +88,9 @@ export class Exchange {
       status,
       code: "unexpected_answer",
       detail: `HTTP status ${status} with ${JSON.stringify(text.slice(0, 200))}`,
-      fix: `check that ${this.endpoint} is a StemeDB node`,
+      fix: [414, 431].includes(status)
+        ? "the request is too long; split a long list over several requests"
+        : `check that ${this.endpoint} is a StemeDB node`,
     });
   }
 
