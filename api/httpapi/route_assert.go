@@ -22,8 +22,11 @@ func assertRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert", access: auth.Write, handler: withShapeAdvice(storeBody(v1.MaxAssertBytes, assert)),
 		id: "assert", tag: tagClaims, summary: "Store one signed claim",
-		description: "The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. If the source does not say just what was written, the answer has `counts: false` and `why_not`.",
-		body:        &bodyDoc{description: "The claim with its signatures.", media: []string{v1.MediaJSON}, schemas: []string{"AssertionInput"}, example: exampleJSON(exampleClaim())},
+		description: "The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. If the source does not say just what was written, the answer has `counts: false` and `why_not`. " +
+			"To set a value, as the SDKs' `set` does, sign the claim with `\"stemedb:complete\": true` and a new random text as `\"stemedb:event\"` in its `source_metadata`. " +
+			"It then replaces all that its signer has given for that source on the question. The claims of a list have the same timestamp, and the event's text as `\"stemedb:list\"` too. " +
+			"To unset, set the Reference `stemedb:unknown`. Retry with the same signed claims.",
+		body: &bodyDoc{description: "The claim with its signatures.", media: []string{v1.MediaJSON}, schemas: []string{"AssertionInput"}, example: exampleJSON(exampleClaim())},
 		answers: []answerDoc{
 			{http.StatusCreated, "The claim is new.", v1.MediaJSON, "AssertResponse"},
 			{http.StatusOK, "The claim exists, or gained a signer.", v1.MediaJSON, "AssertResponse"},

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"encoding/json"
+
 	"github.com/invopop/jsonschema"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -24,9 +26,15 @@ type AssertionInput struct {
 	SourceHash  assertion.Hash `json:"source_hash,omitempty"`
 	// Source is the name or URI of the source, in place of SourceHash, which is its BLAKE3-256.
 	// The hash is signed; the text describes the source if nothing else does.
-	Source     string                `json:"source,omitempty" constraint:"minLength=1"`
-	Lifecycle  string                `json:"lifecycle,omitempty" constraint:"enum=Proposed|UnderReview|Approved|Deprecated|Rejected,default=Proposed"`
-	Signatures []assertion.Signature `json:"signatures,omitempty" constraint:"maxItems=assertion.MaxSignatures"`
+	Source string `json:"source,omitempty" constraint:"minLength=1"`
+	// SourceMetadata is a JSON object of at most 8 KiB that is signed with the claim. Two marks in it make the claim a set.
+	// With "stemedb:complete": true, it replaces all earlier values of its signer on its source, even if the predicate has
+	// many values. A new random text as "stemedb:event" makes it a new claim, even if the same was stated in that second.
+	// The claims of one list have the same text as "stemedb:list". The members valid_from and valid_until give a period,
+	// and "denies": true says that the value does not hold.
+	SourceMetadata json.RawMessage       `json:"source_metadata,omitempty"`
+	Lifecycle      string                `json:"lifecycle,omitempty" constraint:"enum=Proposed|UnderReview|Approved|Deprecated|Rejected,default=Proposed"`
+	Signatures     []assertion.Signature `json:"signatures,omitempty" constraint:"maxItems=assertion.MaxSignatures"`
 	// Supersessions are signed supersessions that make room for the claim. Either all of them and
 	// the claim are stored, or nothing is. They are not accepted in batches or by prepare.
 	Supersessions []assertion.Supersession `json:"supersessions,omitempty" constraint:"maxItems=assertion.MaxCorrected"`
