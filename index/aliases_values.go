@@ -80,6 +80,22 @@ func (v *View) aliasesOfValue(name string) ([]assertion.Recorded[*assertion.Alia
 	return all, nil
 }
 
+// AliasRecords returns every record that has set or removed an alias with a name at either end, for any predicate or for all.
+func (v *View) AliasRecords(name string) (all []assertion.Recorded[*assertion.Alias], _ error) {
+	for _, about := range []byte{aboutAlias, aboutCanonical, aboutValue, aboutShownValue} {
+		if (about == aboutValue || about == aboutShownValue) && v.db.used.lacks(aboutValueAlias) {
+			break
+		}
+
+		records, err := allEntries[*assertion.Alias](v, lookup(about, []byte(name), zero))
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, records...)
+	}
+	return all, nil
+}
+
 func (v *View) valueAliasesInForce(prefix []byte) ([]assertion.Recorded[*assertion.Alias], error) {
 	read := func() ([]assertion.Recorded[*assertion.Alias], error) {
 		records, err := allEntries[*assertion.Alias](v, prefix)

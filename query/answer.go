@@ -43,6 +43,8 @@ var ParsedDefaultLens lens.Lens = defaultLens{plainLens}
 type AnswerRequest struct {
 	Ask
 	Lens lens.Lens
+	// Since asks since when the answer has held. Package history adds that.
+	Since bool
 }
 
 // Answer returns the answer to a question, with what else its reader may want to know.
@@ -171,10 +173,16 @@ func (r Reader) Outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, FullOu
 	if err != nil {
 		return q.Input, FullOutcome{}, err
 	}
+	outcome, err := r.OutcomeFrom(a, &q, resolution)
+	return q.Input, outcome, err
+}
+
+// OutcomeFrom is Outcome for a question that is resolved already.
+func (r Reader) OutcomeFrom(a Ask, q *QuestionInput, resolution *lens.Resolution) (_ FullOutcome, err error) {
 	out := &v1.Outcome{Settled: q.Settled, Winner: WinnerOf(resolution), Confidence: resolution.Confidence, ConflictScore: resolution.Conflict.Score,
 		Status: string(resolution.Conflict.Status), Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices}
-	out.Answer, err = r.AnswerFrom(a, &q, resolution)
-	return q.Input, FullOutcome{out, resolution.Judgement.Shown, q.Taken(resolution.Judgement)}, err
+	out.Answer, err = r.AnswerFrom(a, q, resolution)
+	return FullOutcome{out, resolution.Judgement.Shown, q.Taken(resolution.Judgement)}, err
 }
 
 // WinnerOf is the lens's winner, or nil if there is none or it is denied.
@@ -198,6 +206,7 @@ func (r Reader) AnswerFrom(a Ask, q *QuestionInput, resolution *lens.Resolution)
 		Status: string(conflict.Status), ConflictScore: conflict.Score, Aged: conflict.Aged,
 		Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices, Shown: []v1.AnswerValue{},
 	}
+	out.ValidUntil = q.EndOf(j)
 	if j.Newer != nil && !j.Newer.Denied {
 		out.Newer = &j.Newer.Object
 	}

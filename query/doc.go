@@ -9,7 +9,7 @@
 // The reads of one question, and those of names, sources, decisions, imports and keys, are methods of
 // Reader. The others are in the parts lint, schemachange, records, changes, find, recall, periods, texts, table, disputes, oldclaims and review,
 // which import this package. They get the labels of matched rows from package label, and go through
-// many entities with package pass.
+// many entities with package pass. Package history replays the past of a question.
 // Exports are made by package exporter, and package counts says whether a write counts. Package answercache
 // keeps encoded answers.
 //

@@ -35,6 +35,9 @@ func (q *QuestionInput) Taken(j *lens.Judgement) []lens.Value {
 	return j.Shown
 }
 
+// EndOf returns when the period of the values that a table takes ends, or 0.
+func (q *QuestionInput) EndOf(j *lens.Judgement) uint64 { return q.ValidUntil(q.Taken(j)) }
+
 func (a FullOutcome) showsWinner() bool {
 	return a.Winner != nil && slices.ContainsFunc(a.shown, func(v lens.Value) bool { return v.Object == *a.Winner })
 }

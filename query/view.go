@@ -234,6 +234,8 @@ type NameView interface {
 	// NewestRowAlias returns an alias that has the key with the highest round among the rows of a job, or nil.
 	// Both of its names begin with within.
 	NewestRowAlias(jobPrefix, within string) (*assertion.Recorded[*assertion.Alias], error)
+	// AliasRecords returns every record that has set or removed an alias with a name at either end. It ignores scopes.
+	AliasRecords(name string) ([]assertion.Recorded[*assertion.Alias], error)
 	// AliasesBefore returns the aliases of a canonical name that held before a position.
 	AliasesBefore(canonical string, before assertion.Position) ([]assertion.Recorded[*assertion.Alias], error)
 }

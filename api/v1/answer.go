@@ -88,6 +88,7 @@ type Answer struct {
 	Voices uint64 `json:"voices"`
 	// Newest is the timestamp of the newest claim that counts, in Unix seconds.
 	Newest uint64 `json:"newest"`
+	Held
 	// Aged says that only old evidence keeps the question contested.
 	Aged bool `json:"aged,omitempty"`
 	// Settled is an administrator's decision on the question.

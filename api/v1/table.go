@@ -112,6 +112,7 @@ type TableCell struct {
 	// is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu".
 	Value   any    `json:"value"`
 	Verdict string `json:"verdict" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged|expired"`
+	Held
 	// Typed is the value in the type of its column. It is left out if that is Value itself.
 	Typed *TypedValue `json:"typed,omitempty"`
 	// Rule is the standing rule of the predicate that chose the value, if one did.

@@ -8,8 +8,7 @@
 // Diff takes the Engine and not a Reader, because it may need two views. The invariants of package
 // query apply.
 //
-// The timeline of an answer (steps.go) stores nothing either. It finds the moments at which the answer may have changed
-// (steps_moments.go), and asks the question again at each, in a view that ends there.
+// The timeline of an answer (steps.go) stores nothing either. Package history replays the question for it.
 //
 // A watch of all events lets its client keep a copy (watch_all.go). Each event names the questions to read again. If
 // they are unknown or too many it names none, and the client reads all of its selection. A quarantined transition

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/history"
 	"github.com/stemedb/stemedb/query/label"
 )
 
@@ -32,6 +33,8 @@ type FindRequest struct {
 	// After, unless it is empty, leaves out the subjects up to this name. It is for a request without Sort.
 	After  string
 	Window paging.Window
+	// Since asks since when each answer has held.
+	Since bool
 	// Patience is how long to look for matches before answering with those found so far; 0 is no limit.
 	Patience time.Duration
 	// Lenient turns the refusal of a likely typing error into a note.
@@ -72,6 +75,10 @@ func Find(r query.Reader, f FindRequest) (*v1.FindResponse, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := addSince(r, f, out.Matches); err != nil {
+		return nil, err
+	}
+
 	out.NextCursor = f.Window.Next(out.Total)
 	if out.NextCursor != "" && f.Sort == "" {
 		out.NextAfter = out.Matches[len(out.Matches)-1].Subject
@@ -107,6 +114,21 @@ func answersOf(r query.Reader, columns *Columns, subject string, names []string)
 
 	rest, err := answersOf(r, columns, subject, names[firstHop+1:])
 	return append(answers, rest...), err
+}
+
+// addSince says since when the answers of some matches have held, if the request asks for that.
+func addSince(r query.Reader, f FindRequest, matches []v1.FindMatch) error {
+	if !f.Since {
+		return nil
+	}
+
+	var since history.Since
+	for _, match := range matches {
+		for i := range match.Answers {
+			since.WantAnswer(&match.Answers[i])
+		}
+	}
+	return since.Fill(r, f.Ask, f.Lens)
 }
 
 // selectionOf reads the conditions of a request. Without any, it selects the subjects that have an answer to sort by.

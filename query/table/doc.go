@@ -9,6 +9,7 @@
 //   - Where a page begins: at an offset, or behind a name without reading the rows before it
 //     (TestAPageAfterANameIsThatPartOfTheWholeList).
 //   - The cell of a column that passes through a reference, which joins the cells of its targets (table_hops.go).
+//   - Holding rows back, so that one pass over the log tells since when their cells have held (table_since.go).
 //   - The schema of the table, and the one rule that turns an answer into a typed cell (table_types.go).
 //
 // The invariants of package query apply, except that a table takes as long as its entities need.

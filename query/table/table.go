@@ -161,6 +161,10 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		return err
 	}
 
+	if t.req.Since {
+		send = t.withSince(send)
+	}
+
 	list, err := t.imported(chosen)
 	if err != nil {
 		return err

@@ -139,6 +139,7 @@ func (t *Table) cell(r query.Reader, column *tableColumn, a query.Ask, q *query.
 
 	j := resolution.Judgement
 	shown, cell := q.Taken(j), v1.TableCell{Verdict: string(j.Verdict)}
+	cell.ValidUntil = q.EndOf(j)
 	if len(shown) < len(j.Shown) {
 		row.tied++
 	}
