@@ -54,6 +54,9 @@ func (c *Client) findValues(q FindQuery) url.Values {
 	if q.Sort != "" {
 		v.Set("sort", q.Sort)
 	}
+	if q.Since {
+		v.Set("since", "true")
+	}
 	if q.After != "" {
 		v.Set("after", q.After)
 	}

@@ -71,6 +71,8 @@ type Query struct {
 	// OmitPreviously makes Answer leave out the values that held before, which is much quicker for a question that
 	// is often updated.
 	OmitPreviously bool
+	// Since makes Answer, Find and Table say since when each answer has had its value. It cannot be combined with AsOf.
+	Since bool
 	// Sort is the order of Conflicts: v1.SortByConflict, the default, v1.SortByDissent or v1.SortByTruth.
 	Sort string
 	// OmitSettled makes Conflicts leave out the questions whose verdict is settled.
@@ -253,6 +255,9 @@ func (c *Client) Answer(ctx context.Context, q Query) (*v1.AnswerResponse, error
 	v := c.values(q)
 	if q.OmitPreviously {
 		v.Set("previously", "false")
+	}
+	if q.Since {
+		v.Set("since", "true")
 	}
 	return get[v1.AnswerResponse](ctx, c, "/v1/answer", v)
 }

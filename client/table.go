@@ -143,6 +143,7 @@ func (c *Client) Verdicts(ctx context.Context, q Query) (*v1.VerdictsResponse, e
 // TableVerdicts is Verdicts for the cells of a table. Unless by is empty, it also counts the rows in groups, by their
 // value for that predicate. q's Limit and Cursor page through the predicates and the groups.
 func (c *Client) TableVerdicts(ctx context.Context, q TableQuery, by string) (*v1.VerdictsResponse, error) {
+	q.Since = false
 	v := c.TableValues(q)
 	if by != "" {
 		v.Set("by", by)

@@ -6,16 +6,18 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/history"
 	"github.com/stemedb/stemedb/query/label"
 )
 
 func answerRoute() route {
-	return withAnswerCache(readRoute(parseAnswer, label.Answer, route{
+	return withAnswerCache(readRoute(parseAnswer, answerWithSince, route{
 		path: "/v1/answer", access: auth.Read, scope: oneSubject, endpoint: "answer",
 		id: "answer", tag: tagAnswers, summary: "The answer to a question",
 		description: "The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer.",
-		params:      slices.Concat(questionParams(), []paramDoc{lensParamDoc()}, filterParams(), shortAskParams(), previouslyParam(), receiptParam(), pastParams()),
+		params:      slices.Concat(questionParams(), []paramDoc{lensParamDoc()}, filterParams(), shortAskParams(), previouslyParam(), heldSinceParam(), receiptParam(), pastParams()),
 		answers:     []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "AnswerResponse"}},
 		codes:       []string{v1.CodeUnknownLens},
 	}))
@@ -24,7 +26,32 @@ func answerRoute() route {
 func parseAnswer(c *call) query.AnswerRequest {
 	a := c.query.askForReceipt()
 	a.OmitPrevious = !c.query.flag("previously", true)
-	return query.AnswerRequest{Ask: a, Lens: c.query.lens()}
+	return query.AnswerRequest{Ask: a, Lens: c.query.lens(), Since: c.query.wantsSince()}
+}
+
+func answerWithSince(r query.Reader, req query.AnswerRequest) (*v1.AnswerResponse, error) {
+	out, err := label.Answer(r, req)
+	if err != nil || !req.Since {
+		return out, err
+	}
+
+	var since history.Since
+	since.WantAnswer(&out.Answer)
+	return out, since.Fill(r, req.Ask, req.Lens)
+}
+
+func heldSinceParam() []paramDoc {
+	return []paramDoc{{in: inQuery, name: "since", schema: `{"type":"boolean","default":false}`, example: "false",
+		description: "Adds to each answer since when this database has given its value, as `since`, or else the cause as `since_unknown`. It cannot be combined with `as_of`."}}
+}
+
+// wantsSince reads the parameter of heldSinceParam.
+func (q *queryString) wantsSince() bool {
+	wanted := q.flag("since", false)
+	if wanted && q.Has("as_of") {
+		q.refuse(fault.Invalid("since", "it goes by when things were stored, and as_of by when they were claimed", "leave out as_of, or use known_at"))
+	}
+	return wanted
 }
 
 func previouslyParam() []paramDoc {

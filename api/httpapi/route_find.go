@@ -33,7 +33,7 @@ func findRoute() route {
 			{in: inQuery, name: "show", schema: list, repeated: true,
 				description: "A further predicate to answer for each match. May be repeated."},
 			subjectPrefixParam(), afterNameParam(), strictNamesParam(),
-		}, briefParams()),
+		}, heldSinceParam(), briefParams()),
 		answers: []answerDoc{{http.StatusOK, "The matches with their answers.", v1.MediaJSON, "FindResponse"}},
 		codes:   []string{v1.CodeUnknownLens, v1.CodeBadCursor},
 	})
@@ -53,6 +53,7 @@ func strictNamesParam() paramDoc {
 func parseFind(c *call) find.FindRequest {
 	f := parseSelection(c, v1.MaxFindConditions)
 	f.Window, f.Patience = c.query.window(), c.workLimit()
+	f.Since = c.query.wantsSince()
 	if len(f.Where) == 0 && f.Sort == "" {
 		c.query.refuse(missing("where", find.ConditionFix))
 	}

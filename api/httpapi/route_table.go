@@ -76,7 +76,7 @@ func tableRoute() route {
 			{in: inQuery, name: "total", schema: `{"type":"boolean","default":true}`, example: "true",
 				description: "With false, an unsorted page in ndjson does not count the rows after it, and its end says `at_least`."},
 			offsetCursorParam(), afterNameParam(), lensParamDoc(),
-		}, filterParams(), shortAskParams(), pastParams(), consistencyParams()),
+		}, heldSinceParam(), filterParams(), shortAskParams(), pastParams(), consistencyParams()),
 		answers: []answerDoc{
 			{http.StatusOK, "The table.", v1.MediaNDJSON, ""},
 			{http.StatusOK, "", v1.MediaCSV, ""}, {http.StatusOK, "", v1.MediaParquet, ""}, {http.StatusOK, "", v1.MediaXLSX, ""},
@@ -137,6 +137,7 @@ func parseTable(c *call) table.TableRequest {
 // table is GET /v1/table.
 func (s *Server) table(c *call) error {
 	request := parseTable(c)
+	request.Since = c.query.wantsSince()
 	file := parseTableFile(&c.query, &request)
 	request.Strict, request.IDs = c.query.flag("strict", false), c.query.flag("ids", false)
 	request.Typed = request.Strict || !request.Answers

@@ -32,6 +32,7 @@ type tableFile struct {
 func parseTableFile(q *queryString, request *table.TableRequest) *tableFile {
 	format := sheet.Format{Name: cmp.Or(q.Get("format"), "ndjson"), ExactCSV: q.flag("exact_csv", false)}
 	file := &tableFile{format, sheet.Layout{Verdicts: q.flag("verdicts", false), Rivals: request.Rivals, Sources: request.Sources || request.Answers}, !q.flag("strict", true)}
+	file.layout.Since = request.Since
 	if tableMedia[format.Name] == "" {
 		q.refuse(fault.Invalid("format", "not a format of tables", "use ndjson, csv, parquet or xlsx"))
 	}

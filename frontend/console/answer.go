@@ -18,6 +18,10 @@ func (a answer) Question() question { return question{a.Subject, a.Predicate} }
 
 func (a answer) Word() verdict { return verdict(a.Verdict) }
 
+// SinceDay and SinceMoment say since when the answer has held. They are empty unless that was asked for.
+func (a answer) SinceDay() string    { return a.SinceText(day) }
+func (a answer) SinceMoment() string { return a.SinceText(moment) }
+
 // NeedsAttention reports whether the question waits for a person, which it does not if a standing rule decides it.
 func (a answer) NeedsAttention() bool { return presentation.Waits(a.Verdict, a.Rule) }
 

@@ -24,7 +24,7 @@ func cellPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := v.api.Answer(v.ctx, query)
+	found, err := v.askedAnswer(query)
 	if err != nil {
 		return nil, err
 	}

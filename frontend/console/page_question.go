@@ -67,7 +67,7 @@ func questionPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := v.api.Answer(v.ctx, query)
+	found, err := v.askedAnswer(query)
 	if v.Param("exact") == "" && rowlabel.WorthFinding(found, err) {
 		pageOf := func(key string) string { return v.With("subject", key) }
 		switch labelled := v.findLabel(query.Subject); {
@@ -89,7 +89,7 @@ func questionPage(v *visit) (*page, error) {
 		if view.Respelled, err = v.api.AdoptQuery(v.ctx, client.Spelling{}, &query, ""); err == nil && len(view.Respelled) > 0 {
 			v.params.Set("subject", query.Subject)
 			v.params.Set("predicate", query.Predicate)
-			found, err = v.api.Answer(v.ctx, query)
+			found, err = v.askedAnswer(query)
 		}
 		if err != nil {
 			return nil, err
@@ -138,6 +138,12 @@ func (v *visit) askedQuestion() (client.Query, error) {
 		return query, badRequest("The date cannot be read (%v).", err)
 	}
 	return query, nil
+}
+
+// askedAnswer answers the question of a page, and says since when that has held if the address asks for it.
+func (v *visit) askedAnswer(query client.Query) (*v1.AnswerResponse, error) {
+	query.Since = v.Param("since") == "true" && query.AsOf == nil
+	return v.api.Answer(v.ctx, query)
 }
 
 // period reads the parameters since and until, in the form in which the API takes them.

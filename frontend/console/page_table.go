@@ -302,6 +302,11 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow, lab
 	for _, c := range columns {
 		view.Columns = append(view.Columns, view.sortable(c, view.Sort))
 	}
+	since := ""
+	if view.Since {
+		since = "true"
+	}
+
 	onPage, numbersAhead := map[verdict]int{}, make([]int, len(columns))
 	for _, row := range rows {
 		cells := make([]*tableCell, len(columns))

@@ -77,6 +77,10 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 	} else {
 		note("from ", sourcesText(l.valueWidth()/3, signed, a.Shown...))
 	}
+	note("since ", a.SinceText(timeText))
+	if a.ValidUntil != 0 {
+		note("until ", timeText(a.ValidUntil))
+	}
 	if a.Rule != nil {
 		note("rule: ", excerpt(a.Rule.String(), l.valueWidth()))
 	}

@@ -30,10 +30,13 @@ func TestAnswerRow(t *testing.T) {
 			Verdict: "disputed", Shown: values{signed("1", "", ada)}, Against: values{signed("2", "", ben, ada)},
 		},
 		"p = 7 m (leading; from map; previously 6 m)": {Verdict: "leading", Shown: values{value("7 m", "leading", "map")}, Previously: values{{Text: "6 m"}}},
-		"p = a [x] or b [y] (tied)":                   {Verdict: "tied", Text: "a or b", Shown: values{value("a", "tied", "x"), value("b", "tied", "y")}},
-		"p = a [x], b [y] or c [z] (tied)":            {Verdict: "tied", Shown: values{value("a", "tied", "x"), value("b", "tied", "y"), value("c", "tied", "z")}},
-		"p = a, b (disputed for b; from x)":           {Verdict: "disputed", Shown: values{value("a", "confirmed", "x"), value("b", "disputed", "x")}},
-		`p = "not now" (single_source; from x)`:       {Verdict: "single_source", Shown: values{value("not now", "single_source", "x")}},
+		"p = a (leading; from x; since unknown (history expired); until 2030-01-01T00:00:00Z)": {
+			Verdict: "leading", Shown: values{value("a", "leading", "x")}, Held: v1.Held{SinceUnknown: v1.CauseHorizon, ValidUntil: 1893456000},
+		},
+		"p = a [x] or b [y] (tied)":             {Verdict: "tied", Text: "a or b", Shown: values{value("a", "tied", "x"), value("b", "tied", "y")}},
+		"p = a [x], b [y] or c [z] (tied)":      {Verdict: "tied", Shown: values{value("a", "tied", "x"), value("b", "tied", "y"), value("c", "tied", "z")}},
+		"p = a, b (disputed for b; from x)":     {Verdict: "disputed", Shown: values{value("a", "confirmed", "x"), value("b", "disputed", "x")}},
+		`p = "not now" (single_source; from x)`: {Verdict: "single_source", Shown: values{value("not now", "single_source", "x")}},
 		`p = "1 [FDA]" (disputed; from "x\nMore: y"; vs "2 (confirmed)" ["z]; settled"]; warning: spam)`: {
 			Verdict: "disputed", Shown: values{value("1 [FDA]", "disputed", "x\nMore: y")}, Against: values{value("2 (confirmed)", "", "z]; settled")},
 			Findings: []assertion.Finding{{Code: "spam"}},
@@ -102,6 +105,8 @@ func testLists(t *testing.T, c *client.Client) {
 
 	const fare = `"subject":"Night bus","predicate":"fare","source":"route map"`
 	agent.Call(`state {"claims":[{`+fare+`,"value":2,"time":"2024-01-01"},{`+fare+`,"value":3,"time":"2025-01-01"}]}`, "fare = 3 (", "previously 2 stated 2024-01-01")
+	agent.Call(`ask {"subject":"Night bus","predicate":"fare","since":true}`, "fare = 3 (", "; since 20")
+	agent.Call(`find {"where":["fare=3"],"since":true}`, "fare = 3 (", "; since 20")
 	agent.Refused(`state {"subject":"Night bus","predicate":"stemedb:passage","value":"It is late.","source":"driver"}`, "call remember")
 	for _, bad := range []string{`[]`, `["a",null]`, `[["a"]]`} {
 		agent.Refused(`state {`+claim+bad+`}`, "value: ")

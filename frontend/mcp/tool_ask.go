@@ -21,7 +21,7 @@ func askTool() tool {
 		name: "ask", summary: "One answer: verdict, reason, who says what.", example: askExample,
 		params: paged(subjectParam, predicateParam,
 			param{name: "lens", description: "Ranking, e.g. consensus, authority, recency, votes, trust, truth, layered"},
-			asOfParam, knownAtParam, agentParam.unlisted(),
+			asOfParam, knownAtParam, heldSinceParam, agentParam.unlisted(),
 			param{name: "tolerance"}, param{name: "decay"}, param{name: "min_confidence", kind: numberKind},
 		),
 		run: (*call).ask,
@@ -53,6 +53,7 @@ func (c *call) ask(ctx context.Context) (string, error) {
 
 // addAnswer adds the lines that come before the claims.
 func (c *call) addAnswer(ctx context.Context, p *page, q client.Query) error {
+	q.Since = argument(c.args, "since", false)
 	got, err := c.answer(ctx, q)
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ func findTool() tool {
 			param{name: "sort", description: "Highest first, e.g. -price"},
 			param{name: "by", description: "Count by, e.g. class"},
 			param{name: "show", kind: listKind}, prefixParam.unlisted(), param{name: "lens"}, param{name: "as_of"}, param{name: "known_at"},
-			agentParam.unlisted(), param{name: "strict", kind: booleanKind},
+			heldSinceParam, agentParam.unlisted(), param{name: "strict", kind: booleanKind},
 		),
 		run: (*call).find,
 	}
@@ -40,6 +40,7 @@ func (c *call) find(ctx context.Context) (string, error) {
 		return c.countGroups(ctx, find, by)
 	}
 
+	find.Since = argument(c.args, "since", false)
 	got, err := c.Client.Find(ctx, find)
 	if err != nil {
 		return "", err

@@ -24,6 +24,7 @@ import (
 func AskCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	var proofFile string
+	var since bool
 	cmd := &cobra.Command{
 		Use: "ask [SUBJECT] [PREDICATE...]", Short: "Answer a question, or show all about a subject",
 		Long: `Answer one question. The output has the answer, a verdict on how well it is supported, the reason
@@ -57,6 +58,9 @@ The subject may be the label of a row of matched records. If several rows have i
 				if err := shell.Required(proofFile == "" && !q.Receipt, "--proof and --receipt are for one question: stemectl ask SUBJECT PREDICATE"); err != nil {
 					return err
 				}
+				if err := shell.Required(!since, "--since needs a predicate here; for all of a subject, use stemectl table --since --subject SUBJECT"); err != nil {
+					return err
+				}
 				return askAbout(a, cmd, q)
 			}
 			var shared v1.Spelling
@@ -64,7 +68,9 @@ The subject may be the label of a row of matched records. If several rows have i
 			var quarantined bool
 			err = shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.AnswerResponse, err error) {
 				q.Receipt = q.Receipt || proofFile != ""
-				got, shared, err = answerOrLabel(ctx, cmd, c, q)
+				asked := q
+				asked.Since = since
+				got, shared, err = answerOrLabel(ctx, cmd, c, asked)
 				if err == nil && got.Verdict == v1.VerdictNone {
 					quarantined, err = explainNoAnswer(a, cmd, c, q, got)
 				}
@@ -111,6 +117,7 @@ The subject may be the label of a row of matched records. If several rows have i
 	shell.AddCursor(cmd, &f.Cursor)
 	cmd.Flags().StringVar(&f.Lens, "lens", "", shell.LensUsage)
 	cmd.Flags().StringVar(&proofFile, "proof", "", "also write a proof of the answer to this HTML file, for people to read and print (see stemectl answer verify-receipt)")
+	cmd.Flags().BoolVar(&since, "since", false, "also say since when the answer has had its value")
 	return cli.FlagArguments(cmd, "subject", "predicate")
 }
 

@@ -20,6 +20,7 @@ const lenientUsage = "a likely typing error in a predicate is only noted"
 func FindCommand(a *shell.App) *cobra.Command {
 	var f shell.AnswerFlags
 	var q client.FindQuery
+	var since bool
 	cmd := &cobra.Command{
 		Use: "find [CONDITION...]", Short: "Find the subjects whose answers meet conditions",
 		Long: `Find the subjects whose resolved answers meet all conditions.
@@ -43,6 +44,7 @@ that advisory refers to, if that predicate has the type entity.`,
 				return err
 			}
 			q.Lenient = shell.AcceptsLoss(cmd)
+			q.Since = since
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.FindResponse, err error) {
 				if a.WantsAll(cmd) {
 					got, err = allMatches(ctx, c, q)
@@ -61,6 +63,7 @@ that advisory refers to, if that predicate has the type entity.`,
 	cmd.Flags().StringArrayVar(&q.Where, "where", nil, "a condition, like an argument; may be repeated")
 	cmd.Flags().StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
 	cmd.Flags().StringArrayVar(&q.Show, "show", nil, "another predicate to show; may be repeated")
+	cmd.Flags().BoolVar(&since, "since", false, "also say since when each answer has had its value")
 	return cmd
 }
 
@@ -98,7 +101,7 @@ func matchTable(w io.Writer, got *v1.FindResponse) {
 		cells := slices.Repeat([]any{shell.Value(nil)}, len(header))
 		cells[0] = subjectCell(w, match.Subject, match.Label)
 		for _, answer := range match.Answers {
-			cells[column[answer.Predicate]] = matchCell(w, &answer)
+			cells[column[answer.Predicate]] = matchCell(w, &answer) + sinceAfter(answer.Held)
 		}
 		shell.Row(w, cells...)
 	}
@@ -114,6 +117,17 @@ func matchTable(w io.Writer, got *v1.FindResponse) {
 	}
 	didYouMean(w, got.DidYouMean)
 	shell.More(w, got.NextCursor)
+}
+
+// sinceAfter follows an answer in a list, if it was asked since when that has held.
+func sinceAfter(held v1.Held) (text string) {
+	if since := held.SinceText(shell.Day); since != "" {
+		text = " since " + since
+	}
+	if text != "" && held.ValidUntil != 0 {
+		text += " until " + shell.Day(held.ValidUntil)
+	}
+	return text
 }
 
 // matchCell is an answer in the list of matches. A person gets its verdict only if it needs attention.

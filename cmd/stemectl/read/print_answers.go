@@ -30,6 +30,12 @@ func PrintVerdict(w io.Writer, a *v1.Answer) {
 	} else {
 		shell.Row(w, "verdict", a.Verdict)
 	}
+	if since := a.SinceText(shell.Moment); since != "" {
+		shell.Row(w, "since", since)
+	}
+	if a.ValidUntil != 0 {
+		shell.Row(w, "until", shell.Moment(a.ValidUntil))
+	}
 	if a.Rule != nil {
 		shell.Row(w, "rule", a.Rule.String())
 	}

@@ -239,6 +239,17 @@ func (t *screenTable) columnsOf(predicate string) []screenColumn {
 	if t.layout.Rules {
 		add(".rule", func(cell v1.TableCell) string { return cell.Rule.String() })
 	}
+	if t.layout.Since {
+		add(".since", func(cell v1.TableCell) string { return cell.SinceText(shell.Day) })
+	}
+	if t.layout.Since && slices.ContainsFunc(t.page, func(row *v1.TableRow) bool { return row.Cells[predicate].ValidUntil != 0 }) {
+		add(".valid_until", func(cell v1.TableCell) string {
+			if cell.ValidUntil == 0 {
+				return ""
+			}
+			return shell.Day(cell.ValidUntil)
+		})
+	}
 	return columns
 }
 
@@ -322,7 +333,7 @@ func disputeFilters(q client.TableQuery) (flags string, same bool) {
 		flags += " --predicate " + shell.Argument(q.Show[0])
 	}
 
-	expressed := client.Query{Subject: q.Subject, Limit: q.Limit, Consistency: q.Consistency}
+	expressed := client.Query{Subject: q.Subject, Limit: q.Limit, Since: q.Since, Consistency: q.Consistency}
 	return flags, len(q.Show) <= 1 && len(q.Where) == 0 && q.Contains == "" && reflect.DeepEqual(q.Query, expressed)
 }
 

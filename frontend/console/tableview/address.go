@@ -53,6 +53,8 @@ type Address struct {
 	Page int
 	// Lenient accepts a column that looks misspelt.
 	Lenient bool
+	// Since shows in each cell since when it has had its value.
+	Since bool
 }
 
 // Filter is a condition on a column.
@@ -84,7 +86,7 @@ func (f Filter) condition() string {
 // Parse returns as much as it could read, also with an error.
 func Parse(params url.Values) (a Address, err error) {
 	a = Address{Show: Lines(params["show"]), Entities: Lines(params["entity"]), Verdict: params.Get("verdict"), Sort: params.Get("sort"), Page: 1}
-	a.By, a.Lenient = params.Get("by"), params.Get("strict") == "false"
+	a.By, a.Lenient, a.Since = params.Get("by"), params.Get("strict") == "false", params.Get("since") == "true"
 	// People who know the prefix NAME* also try *WORD*.
 	a.Contains = strings.Trim(params.Get("find"), "* \t")
 	if len(a.Entities) == 1 && strings.HasPrefix(a.Entities[0], "*") && strings.Trim(a.Entities[0], "*") != "" {
@@ -165,6 +167,9 @@ func (a Address) String() string {
 	if a.Lenient {
 		params.Set("strict", "false")
 	}
+	if a.Since {
+		params.Set("since", "true")
+	}
 	if a.Page > 1 {
 		params.Set("page", strconv.Itoa(a.Page))
 	}
@@ -214,7 +219,7 @@ func (a Address) Without(filter int) string {
 // Query asks for the rows of all pages. The caller adds the imports of the data set.
 func (a Address) Query() (q client.TableQuery) {
 	q.Entities, q.Show, q.Sort, q.Lens, q.VerdictOn = a.Entities, a.Show, a.Sort, a.Lens, a.VerdictOn
-	q.Contains, q.Lenient = a.Contains, a.Lenient
+	q.Contains, q.Lenient, q.Since = a.Contains, a.Lenient, a.Since
 	if a.Prefix() != "" { // as a subject, a prefix may select any number
 		q.Entities, q.Subject = nil, a.Entities[0]
 	}

@@ -15,6 +15,8 @@ type Layout struct {
 	Columns []v1.TableColumn
 	// Verdicts, Rivals, Sources and Rules each add a column to every predicate.
 	Verdicts, Rivals, Sources, Rules bool
+	// Since adds three, with the fields of v1.Held.
+	Since bool
 }
 
 func (f Format) hasTypes() bool { return f.Name != "csv" && f.Name != "ndjson" }
@@ -56,6 +58,11 @@ func (l *Layout) Header() []v1.TableColumn {
 		}
 		if l.Rules {
 			header = append(header, ours(c.Predicate+".rule", false))
+		}
+		if l.Since {
+			since, until := ours(c.Predicate+".since", false), ours(c.Predicate+".valid_until", false)
+			since.Type, until.Type = assertion.TypeDate, assertion.TypeDate
+			header = append(header, since, ours(c.Predicate+".since_unknown", false), until)
 		}
 	}
 	return header
@@ -102,8 +109,19 @@ func (l *Layout) Cells(r *v1.TableRow, f Format) []any {
 		if l.Rules {
 			cells = append(cells, cell.Rule.String())
 		}
+		if l.Since {
+			cells = append(cells, timeCell(cell.Since), cell.SinceUnknown, timeCell(cell.ValidUntil))
+		}
 	}
 	return cells
+}
+
+// timeCell is empty for 0.
+func timeCell(at uint64) any {
+	if at == 0 {
+		return nil
+	}
+	return time.Unix(int64(at), 0).UTC().Format(time.RFC3339)
 }
 
 func listOf(texts []string) []any {

@@ -66,6 +66,16 @@ def test_a_failed_request_names_the_rows_before_it(fake: FakeNodes, key: Key) ->
     assert {json.loads(line)["subject"] for line in fake.requests[0].body.splitlines()} == {"a"}
 
 
+def test_an_answer_says_since_when_it_has_held(db: Client, name: str, key: Key) -> None:
+    shop = db.writer(f"shop {name}", key=key)
+    shop.set(name, "price", 20)
+
+    since = db.answer(name, "price", since=True)["since"]
+    frame = db.table(entity=name, since=True).to_pandas()
+    assert frame["price.since"][name].timestamp() == since
+    assert frame["price.valid_until"].isna().all()
+
+
 def test_a_short_answer_leaves_out_earlier_values(db: Client, name: str, key: Key) -> None:
     shop = db.writer(f"shop {name}", key=key)
     shop.set(name, "price", 20)

@@ -222,7 +222,7 @@ export class Client {
   /**
    * The answer to a question, with its verdict, sources, rivals and reason. A date in `as_of`, such as `"2024-05-31"`,
    * means the end of that day in UTC, and may lie in the future. `previously: false` leaves out the values that held
-   * before, which is much quicker for a question that is often updated.
+   * before, which is much quicker for a question that is often updated. `since: true` adds since when it has had its value.
    */
   answer(query: Query<"/v1/answer">, options?: CallOptions): Promise<Answer<"/v1/answer">> {
     return this.#read("/v1/answer", query, options);

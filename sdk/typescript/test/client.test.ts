@@ -192,6 +192,8 @@ test("a table has a row for each entity", async () => {
   assert.equal((await db.verdicts({ subject: "pier/" })).counts.single_source, 3);
   assert.equal((await db.verdicts({ subject: "pier/", by: predicate })).group_count, 3);
   assert.equal((await db.diff({ subject: "pier/b", predicate, steps: true })).steps?.[0]?.answer.text, "9");
+  const [step] = (await db.diff({ subject: "pier/b", predicate, steps: true })).steps ?? [];
+  assert.equal((await db.answer({ subject: "pier/b", predicate, since: true })).since, step?.at);
   await assert.rejects(db.retractSource("no such feed/*", "spam"), /no source has a name that begins/);
 });
 

@@ -23,7 +23,7 @@ from ._source_report import read_source_report
 from ._warnings import Gaps
 from .claim import source_hash as hash_of_source
 from .errors import APIError, InvalidError, StemeDBError, UnreachableError
-from .options import Consistency, Filters, Page, Read, Search, Time
+from .options import Answering, Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table, refuse_gaps
 
 _LONGEST_IN_URL = 300  # characters of a search
@@ -84,12 +84,12 @@ class Reads:
         *,
         lens: str | None = None,
         previously: bool = True,
-        **options: Unpack[Read],
+        **options: Unpack[Answering],
     ) -> types.AnswerResponse:
         """Return the answer to a question, with its verdict, sources, rivals and reason.
 
         `previously=False` leaves out the values that held before, which is much quicker for a
-        question that is often updated.
+        question that is often updated. `since=True` adds since when it has had its value.
         """
         query: dict[str, object] = {"subject": subject, "predicate": predicate, "lens": lens}
         if not previously:
@@ -198,7 +198,7 @@ class Reads:
         lens: str | None = None,
         strict: bool | None = None,
         after: str | None = None,
-        **options: Unpack[Read],
+        **options: Unpack[Answering],
     ) -> types.FindResponse:
         """Return the subjects whose answers meet conditions such as "price<200".
 
@@ -221,7 +221,7 @@ class Reads:
         lens: str | None = None,
         strict: bool | None = None,
         after: str | None = None,
-        **options: Unpack[Read],
+        **options: Unpack[Answering],
     ) -> AsyncGenerator[types.FindResponse]:
         """Yield every page of `find`, as `rows` reads those of a table.
 
@@ -266,7 +266,7 @@ class Reads:
         strict: bool | None = None,
         ids: bool = False,
         after: str | None = None,
-        **options: Unpack[Read],
+        **options: Unpack[Answering],
     ) -> Table:
         """Return the answers of one state, a row for each entity that meets the conditions.
 
@@ -282,9 +282,9 @@ class Reads:
         more |= {"ids": ids or None, "contains": contains, "after": after}
         query["entity"] = _check_entities(entity)
         call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
-        return replace(
-            await self._cluster.send(call, read_table), with_sources=sources, strict=strict
-        )
+        table = await self._cluster.send(call, read_table)
+        since = options.get("since", False)
+        return replace(table, with_sources=sources, strict=strict, with_since=since)
 
     async def rows(
         self,
@@ -299,7 +299,7 @@ class Reads:
         strict: bool | None = None,
         ids: bool = False,
         after: str | None = None,
-        **options: Unpack[Read],
+        **options: Unpack[Answering],
     ) -> AsyncGenerator[types.TableRow]:
         """Yield the rows of `table`, which it reads in pages of `limit` rows.
 
@@ -341,7 +341,7 @@ class Reads:
         ids: bool = False,
         exact_csv: bool = False,
         after: str | None = None,
-        **options: Unpack[Read],
+        **options: Unpack[Answering],
     ) -> None:
         """Write the table to a .csv, .parquet or .xlsx file, which appears once it is complete.
 

@@ -70,6 +70,12 @@ class Read(Filters, Page, total=False):
     receipt: bool
 
 
+class Answering(Read, total=False):
+    """The parameters of `answer`, `find` and tables."""
+
+    since: bool  # say since when each value has held; not with as_of
+
+
 class Search(Provenance, Page, total=False):
     """The filters of a search."""
 

@@ -64,13 +64,15 @@ class Table:
     next_after: str | None = None
     expired: bool = False
     strict: bool | None = None
+    with_since: bool = False
 
     def to_pandas(self, *, verdicts: bool = False, strict: bool | None = None) -> "pd.DataFrame":
         """Return the values, indexed by subject, with one type in each column.
 
         That is the described type, or else the one that holds all values. `verdicts` adds columns
         such as `price.verdict`. If the table was read with its sources, they are in columns such
-        as `price.sources`. It raises if an answer is expired or truncated, or does not fit its
+        as `price.sources`. With `since`, it has `price.since`, `price.since_unknown` and
+        `price.valid_until`. It raises if an answer is expired or truncated, or does not fit its
         type. With `strict=False`, here or for the table, such a cell has what is left of it.
         """
         import pandas as pd
@@ -120,6 +122,13 @@ class Table:
             if sources:
                 names = [_Values(c.get("sources", []) if c else []) for c in cells]
                 data[free(f"{name}.sources")] = _Column("text", True, names)
+            if self.with_since:
+                since = [_time(c.get("since")) if c else None for c in cells]
+                causes = [c.get("since_unknown") if c else None for c in cells]
+                until = [_time(c.get("valid_until")) if c else None for c in cells]
+                data[free(f"{name}.since")] = _Column("timestamp", False, since)
+                data[free(f"{name}.since_unknown")] = _Column("text", False, causes)
+                data[free(f"{name}.valid_until")] = _Column("timestamp", False, until)
         return data
 
 
@@ -148,6 +157,10 @@ def _refuse_misfits(rows: list[TableRow]) -> None:
 def _loss(detail: str, instead: str) -> StemeDBError:
     fix = f"{instead}, or accept the loss with strict=False"
     return StemeDBError(f"the table is incomplete: {detail}; {fix}")
+
+
+def _time(seconds: int | None) -> datetime | None:
+    return None if seconds is None else datetime.fromtimestamp(seconds, UTC)
 
 
 def _typed(cell: TableCell) -> Any:
