@@ -24,21 +24,21 @@ type contents struct {
 	deferred     *deferredRecords
 	removals     removals
 	traces       erasureTraces
-	// mirror is SignedOptions.Mirror.
-	mirror  bool
-	foreign *foreign
+	foreign      *foreign
+	// mirror and keepErased are those of SignedOptions.
+	mirror, keepErased bool
 	// quarantine has the findings of the claims that must wait for a review, by their lines.
 	quarantine map[int][]assertion.Finding
 }
 
 // readContents verifies an export, and copies its records to a spool.
-func readContents(in io.Reader, to *spool, mirror bool) (*contents, error) {
+func readContents(in io.Reader, to *spool, o SignedOptions) (*contents, error) {
 	c := &contents{
 		demand: delivery.NewDemand(), approvals: map[assertion.Hash]*assertion.QuarantineReview{}, replacements: map[assertion.Hash]bool{},
 		decisions: newDecisions(), editions: &editions{lastClaims: map[assertion.Hash]uint64{}},
 		deferred: &deferredRecords{void: map[assertion.Voided]bool{}, voidSigned: map[assertion.Hash]bool{}},
 		removals: removals{ids: map[string]bool{}}, quarantine: map[int][]assertion.Finding{},
-		traces: erasureTraces{namesInUse: map[assertion.NameHash]bool{}}, mirror: mirror,
+		traces: erasureTraces{namesInUse: map[assertion.NameHash]bool{}}, mirror: o.Mirror, keepErased: o.KeepErased,
 		foreign: newForeign(),
 	}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
@@ -96,5 +96,5 @@ func (c *contents) since() uint64 {
 }
 
 // followsFile reports whether the cluster is a copy of the file's database, and so takes its schemas and decisions
-// as they are. That holds for a file of changes, and with SignedOptions.Mirror.
-func (c *contents) followsFile() bool { return c.mirror || c.since() > 0 }
+// as they are. That holds for a mirror, and for a file of changes unless the cluster is said to be no copy.
+func (c *contents) followsFile() bool { return c.mirror || c.since() > 0 && !c.keepErased }

@@ -96,7 +96,7 @@ func Signed(ctx context.Context, in io.Reader, to Cluster, o SignedOptions) (_ S
 		return SignedSummary{}, err
 	}
 	defer func() { err = errors.Join(err, verified.Close()) }()
-	file, err := readContents(in, verified, o.Mirror)
+	file, err := readContents(in, verified, o)
 	if err != nil {
 		return SignedSummary{}, err
 	}
