@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/internal/text/series"
 	"github.com/stemedb/stemedb/lens/measure"
 )
@@ -220,7 +221,7 @@ func amountOf(reader *measure.Reader, value assertion.ObjectValue) measure.Readi
 func (c *Condition) refusal(o outcome) error {
 	predicate := c.predicates[0]
 	inSchema := func(what, flags string) string {
-		return fmt.Sprintf("state %s in the schema of %.80q with: stemectl names predicate set %s", what, predicate, flags)
+		return "state " + what + " in the schema with: " + cli.PredicateCommand(predicate, flags)
 	}
 	const unitFlags = "--type number --unit UNIT"
 	leaveOut := "correct the value, or leave it out with another condition, such as " + fault.Excerpt(c.Predicate+"!="+asOperand(o.value))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
 )
@@ -113,7 +114,7 @@ func CheckCondition(text string, lenient bool, lookUp func(predicate string) (_ 
 		tested = hop.Predicate
 	}
 
-	c := &Condition{clause: chosen}
+	c := &Condition{clause: chosen, predicates: []string{tested}}
 	c.description, err = schemaOf(tested)
 	if err != nil || c.description != nil && c.description.Ordered { // the operand may be an alias that is not stored yet
 		return err
@@ -152,7 +153,8 @@ func (c *Condition) checkBounds() error {
 
 	fix := "give a number, an amount as in 200 EUR, or a date as in 2026-01-31; a unit must convert to the one in the predicate's description"
 	if !strings.ContainsAny(c.operand, "0123456789") {
-		fix = "give a number or a date, or order the values with: stemectl names predicate set --allow LOW,MEDIUM,HIGH --ordered"
+		fix = "give a number or a date, or order the values from the lowest to the highest, as in: " +
+			cli.PredicateCommand(c.predicates[0], "--allow LOW,MEDIUM,HIGH --ordered")
 	}
 	return fault.Invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.Predicate), fix)
 }

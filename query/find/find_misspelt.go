@@ -76,10 +76,10 @@ func refuseFalseHop(r query.Reader, name string) error {
 		}
 		if schema != nil && schema.Type == assertion.TypeEntity { // the name is the end of a hop
 			return fault.Invalid("where", fmt.Sprintf("%.80q is a second reference, and a column passes through only one", head),
-				"follow a longer path with: stemectl answer follow")
+				"follow a longer path with: stemectl answer follow SUBJECT PREDICATE...")
 		}
 		return fault.Invalid("where", fmt.Sprintf("the predicate %.80q has neither claims nor a schema, and %.80q lacks the type entity, so it refers to nothing", name, head),
-			fmt.Sprintf("if the values of %.80q name subjects, say so with: stemectl names predicate set --type entity", head))
+			fmt.Sprintf("if the values of %.80q name subjects, say so with: %s", head, cli.PredicateCommand(head, "--type entity")))
 	}
 	return nil
 }
