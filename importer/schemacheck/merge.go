@@ -45,15 +45,16 @@ func (m *Merger) Own(name string) (*v1.Predicate, error) {
 }
 
 // Merge returns the schema to store for one of the file's. It is the cluster's, with the fields that the file's
-// sets, and with the aliases of both.
+// sets, and with the aliases of both. Only ordered values replace ordered ones.
 func (m *Merger) Merge(p *assertion.Schema) (*assertion.Schema, error) {
-	described := false
+	described, ordered := false, false
 	for _, name := range p.Names() {
 		known, err := m.Own(name)
 		if err != nil {
 			return nil, err
 		}
 		described = described || known.Description != nil
+		ordered = ordered || known.Description != nil && known.Description.Ordered
 	}
 	if !described {
 		return p, nil
@@ -64,9 +65,14 @@ func (m *Merger) Merge(p *assertion.Schema) (*assertion.Schema, error) {
 		return nil, err
 	}
 
+	set := descriptions.Difference(assertion.DescriptionOf(p.Name, nil), p)
+	if !p.Ordered && (ordered || m.fields[name]["ordered"] != nil) { // a list in no order would give the values other ranks
+		delete(set, "allow")
+	}
+
 	fields := descriptions.Fields{}
 	maps.Copy(fields, m.fields[name])
-	maps.Copy(fields, descriptions.Difference(assertion.DescriptionOf(p.Name, nil), p))
+	maps.Copy(fields, set)
 	earlier, _ := m.fields[name]["aliases"].([]string)
 	fields["aliases"] = slices.Concat(earlier, aliases)
 	m.fields[name] = fields

@@ -68,6 +68,7 @@ const (
 	number        = a + `,"type":"number"`
 	kg, g         = number + `,"unit":"kg"`, number + `,"unit":"g"`
 	many, changes = a + `,"values":"many"`, a + `,"changes":true`
+	ranked        = a + `,"allow":["low","high"],"ordered":true`
 )
 
 func TestWhatAnotherDatabasesSchemaMakesOfOurs(t *testing.T) {
@@ -77,6 +78,8 @@ func TestWhatAnotherDatabasesSchemaMakesOfOurs(t *testing.T) {
 		"aliases add up":     {a + `,"aliases":["x"]`, a + `,"aliases":["y"]`, a + `,"aliases":["x","y"]`},
 		"our alias":          {many + `,"aliases":["b"]`, `"name":"b","type":"code"`, many + `,"aliases":["b"],"type":"code"`},
 		"their alias":        {many, `"name":"b","aliases":["a"]`, `"name":"b","aliases":["a"],"values":"many"`},
+		"their order":        {a + `,"allow":["high","low"]`, ranked, ranked},
+		"our order":          {ranked, a + `,"allow":["high","low"]`, ranked},
 		"many values change": {many, changes, ""},
 	} {
 		theirs := schema(t, c.theirs)

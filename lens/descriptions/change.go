@@ -93,9 +93,6 @@ func Apply(name string, fields Fields, read func(name string) (*v1.Predicate, er
 	}
 
 	dropUnfitting(p, base, fields)
-	if _, named := fields["ordered"]; !named && p.Allow == nil {
-		p.Ordered = false
-	}
 	return p, explainConflict(p.Validate(), asked)
 }
 
@@ -187,10 +184,15 @@ func dropUnfitting(p, base *assertion.Schema, fields Fields) {
 	if !p.Changes && unnamed("rivals_within") {
 		p.RivalsWithin = ""
 	}
-	if p.Type == base.Type {
-		return
+	if p.Type != base.Type {
+		dropForNewType(p, base, unnamed)
 	}
+	if p.Allow == nil && unnamed("ordered") {
+		p.Ordered = false
+	}
+}
 
+func dropForNewType(p, base *assertion.Schema, unnamed func(field string) bool) {
 	if !p.Type.Numeric() && unnamed("unit") {
 		p.Unit = ""
 	}

@@ -141,6 +141,8 @@ func TestWhatAFileMakesOfASchema(t *testing.T) {
 		{"its own field is cleared", "a changes decay=none", `{"name":"a","values":"many"}`, "changes", "a values=many decay=none"},
 		{"with what depends on it", "a type=number unit=m", `{"name":"a"}`, "type unit", "a"},
 		{"unless that is another's", "a type=number unit=m tolerance=1", `{"name":"a"}`, "type tolerance", "a type=number unit=m"},
+		{"an order stays", "a allow=x,y ordered", `{"name":"a","allow":["x","y","z"]}`, "allow", "a allow=x,y,z ordered"},
+		{"and goes with its values", "a allow=x,y ordered", `{"name":"a"}`, "allow", "a"},
 		{"a renaming", "old values=many", `{"name":"new","aliases":["old"]}`, "", "new aliases=old values=many"},
 		{"an alias keeps its own schema", "old type=code; new aliases=old", `{"name":"old","decay":"none"}`, "", "old type=code decay=none"},
 		{"a lost alias stays lost", "a aliases=x,y; b aliases=x", `{"name":"a","decay":"none"}`, "", "a aliases=y decay=none"},
