@@ -117,7 +117,7 @@ func TestAHopEqualsALoopOverTwoTables(t *testing.T) {
 	}.Excluding("the loop knows only these values", "odd value", "value alias").Excluding("owner has to stay a reference", "schema", "renaming")
 
 	seen := map[string]int{}
-	kindtest.EachSeed(t, 6, func(t *testing.T, seed uint64) {
+	run := func(t *testing.T, seed uint64) {
 		f := tracking(querytest.Empty(t))
 		owner := []assertion.Schema{{Values: assertion.ValuesOne}, {Values: assertion.ValuesMany}, {Values: assertion.ValuesOne, Changes: true}}[seed%3]
 		owner.Name, owner.Type = "owner", assertion.TypeEntity
@@ -134,9 +134,15 @@ func TestAHopEqualsALoopOverTwoTables(t *testing.T) {
 				f.compareWithJoin(h, begun, seen)
 			}
 		}
-	})
+	}
+	kindtest.EachSeed(t, 6, run)
 
-	for _, kind := range []string{"match", "list", "scoped", v1.VerdictExpired, v1.VerdictChallenged, v1.VerdictTied} {
+	// A new operation changes what every seed draws, so further histories supply the kinds that those have missed.
+	spare := uint64(1000)
+	for _, kind := range []string{"match", "list", "scoped", "decided", v1.VerdictExpired, v1.VerdictChallenged, v1.VerdictTied} {
+		for ; seen[kind] < 3 && spare < 1030 && !t.Failed(); spare++ {
+			t.Run(fmt.Sprint("seed ", spare), func(t *testing.T) { run(t, spare) })
+		}
 		if seen[kind] < 3 {
 			t.Errorf("too few cells of the kind %q: %v", kind, seen)
 		}
@@ -198,6 +204,11 @@ func (f *fixture) compareWithJoin(h *kindtest.History, begun uint64, seen map[st
 
 		seen[joined.verdict]++
 		seen["list"] += len(joined.targets) / 2
+		for _, target := range joined.targets { // the weaker verdict mostly hides a decision
+			if target.Verdict == v1.VerdictSettled || row.Cells["owner"].Verdict == v1.VerdictSettled {
+				seen["decided"]++
+			}
+		}
 		if f.Options.Scope != "" {
 			seen["scoped"] += len(joined.targets)
 		}
