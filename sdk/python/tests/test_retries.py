@@ -117,6 +117,8 @@ def test_an_empty_list_of_entities_does_not_read_the_whole_table(fake: FakeNodes
         (problem(429, "quota_exceeded", 31), "quota_exceeded"),
         (Answer("", 307, {"Location": "/elsewhere"}), "unexpected_answer"),
         (Answer("<html>"), "unexpected_answer"),
+        (Answer("<html>", 414), "the request is too long"),
+        (Answer("<html>", 431), "the request is too long"),
     ],
 )
 def test_what_is_not_retried(fake: FakeNodes, answer: Answer, code: str) -> None:

@@ -75,6 +75,13 @@ test("what another attempt would not resolve is thrown at once", async (t) => {
   }
 });
 
+test("a request that is too long is called too long", async (t) => {
+  for (const status of [414, 431]) {
+    const node = await scripted(t, (response) => response.writeHead(status).end("<html>"), ok);
+    await assert.rejects(new Client(node.url).assert(claim), { status, message: /the request is too long/ });
+  }
+});
+
 test("attempts, deadlines and signals end a request", async (t) => {
   const dropping = await scripted(t, drop);
   await assert.rejects(new Client(dropping.url, { attempts: 3 }).query(), { name: "UnreachableError" });
