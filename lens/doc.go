@@ -15,8 +15,8 @@
 //     the reason (judge*.go, verdict.go, reason*.go). It is the same for every lens, except that the
 //     default one puts first what an assistant has witnessed (judge_witness.go).
 //
-// These are the rules of version 9. Older receipts are verified by their own: Rules.Version selects
-// those of versions 3 to 8, and FromClaims and Read keep those of versions 1 and 2.
+// These are the rules of versions 8 and 9. Older receipts are verified by their own: Rules.Version selects
+// those of versions 3 to 7, and FromClaims and Read keep those of versions 1 and 2.
 //
 // # Invariants
 //

@@ -24,8 +24,8 @@ const (
 	RulesV5 = 5 // those of Weigh in version 0.5
 	RulesV6 = 6 // those of Weigh in version 0.6
 	RulesV7 = 7 // those of Weigh in versions 0.7 to 0.9
-	RulesV8 = 8 // those of Weigh in version 0.10
-	RulesV9 = 9 // those of Weigh today, under which a decision may have an end
+	RulesV8 = 8 // those of Weigh today
+	RulesV9 = 9 // the same, in a receipt whose proof shows the end of a decision or a standing rule
 )
 
 // Rules say how a question is read from RulesV2 on, in addition to what the reader joins by a
@@ -99,7 +99,7 @@ func OriginalOf(c *assertion.Claim) Original {
 }
 
 // version is that of the rules by which Weigh and its shortcuts count.
-func (r *Rules) version() int { return cmp.Or(r.Version, RulesV9) }
+func (r *Rules) version() int { return cmp.Or(r.Version, RulesV8) }
 
 // upTo returns the rules as they were in a version, unless they are older.
 func (r Rules) upTo(version int) Rules {

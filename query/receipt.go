@@ -29,7 +29,8 @@ func (r Reader) receipt(a Ask, l lens.Lens, q *QuestionInput, resolution *lens.R
 	}
 
 	applied := r.View.Applied()
-	state := receipt.State{ClusterID: r.View.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.View.Digest(), Settled: q.Settled}
+	state := receipt.State{ClusterID: r.View.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.View.Digest(),
+		Format: r.View.Format(), Settled: q.Settled}
 	signed, err := receipt.Make(r.forReceipt(q.Input), l, resolution, state, r.countedVotes, r.Engine.sign)
 	if errors.Is(err, receipt.ErrTooManyClaims) {
 		fix := "narrow the question by a filter, or ask without a receipt"

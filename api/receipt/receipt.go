@@ -15,7 +15,7 @@ import (
 )
 
 // Version is that of the first receipts, whose claims are counted by lens.RulesV1. Those
-// that a node makes now have the version of today's rules.
+// that a node makes now have the lowest version from 8 on that can say what they must (version.go).
 const Version = lens.RulesV1
 
 // MaxClaims bounds the claims of a receipt.
@@ -36,6 +36,8 @@ type State struct {
 	ClusterID          string
 	Index, CommittedAt uint64
 	Digest             assertion.Hash
+	// Format is the cluster version.
+	Format uint16
 	// Settled is the decision that the input was given, if any.
 	Settled *v1.Settled
 }
@@ -54,7 +56,7 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 		return nil, fmt.Errorf("%w: %d, at most %d", ErrTooManyClaims, len(in.Stated), MaxClaims)
 	}
 	out := &v1.Receipt{Statement: v1.ReceiptStatement{
-		Version: max(in.Version, Version), ClusterID: s.ClusterID, Subject: in.Subject, Predicate: in.Predicate, Lens: l.Name(), Parameters: in.Parameters,
+		Version: versionOf(&in, r.Judgement, s), ClusterID: s.ClusterID, Subject: in.Subject, Predicate: in.Predicate, Lens: l.Name(), Parameters: in.Parameters,
 		Hierarchy: in.Grouping.Hierarchy, Names: in.Aliases, At: in.At, Index: s.Index, CommittedAt: s.CommittedAt, Digest: s.Digest,
 		Answer: answerOf(&in, r), TrustHash: r.Explanation.TrustHash, TruthHash: r.Explanation.TruthHash, Claims: []assertion.Hash{},
 	}, Evidence: v1.ReceiptEvidence{Claims: []v1.Assertion{}}}

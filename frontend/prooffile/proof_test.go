@@ -79,7 +79,7 @@ func exampleWith(quote string, edit func(*lens.Rules, *v1.Settled)) (*v1.AnswerR
 
 	in := lens.Weigh("North Quay", "depth", claims, at, lens.Grouping{}, rules)
 	l := must(lens.Parse("skeptic"))
-	signed := must(receipt.Make(in, l, must(l.Resolve(in)), receipt.State{ClusterID: "example", Index: 9, CommittedAt: at, Settled: settled}, nil,
+	signed := must(receipt.Make(in, l, must(l.Resolve(in)), receipt.State{ClusterID: "example", Index: 9, CommittedAt: at, Format: 12, Settled: settled}, nil,
 		func(message []byte) (assertion.AgentID, assertion.SignatureBytes) {
 			return claimtest.Agent("node"), assertion.SignatureBytes(ed25519.Sign(claimtest.Key("node"), message))
 		}))
@@ -129,13 +129,16 @@ func TestAProofNamesTheStandingRuleThatChoseItsAnswer(t *testing.T) {
 		if !strings.Contains(file, c.want) || strings.Contains(file, "standing rule") != (c.want != "") {
 			t.Errorf("%s: want %q in %s", name, c.want, file[strings.Index(file, "<main>"):strings.Index(file, "<table>")])
 		}
+		if first := strings.Contains(file, `data-version="1"`); first != (c.want == "" && !c.decided) {
+			t.Errorf("%s: the proof has the first template: %t", name, first)
+		}
 	}
 }
 
 func TestNoProofHasADecisionThatDoesNotCount(t *testing.T) {
 	for name, edit := range map[string]func(*lens.Rules, *v1.Settled){
 		"it has ended":          func(_ *lens.Rules, settled *v1.Settled) { settled.ValidUntil = at },
-		"the rules know no end": func(rules *lens.Rules, _ *v1.Settled) { rules.Version = lens.RulesV8 },
+		"the rules know no end": func(rules *lens.Rules, _ *v1.Settled) { rules.Version = lens.RulesV7 },
 	} {
 		answer, titles := exampleWith("Dredged", edit)
 		if _, err := Make(t.Context(), titles, answer); !errors.Is(err, receipt.ErrInvalid) {

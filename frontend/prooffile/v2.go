@@ -3,6 +3,7 @@ package prooffile
 import (
 	_ "embed"
 
+	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/lens"
@@ -27,18 +28,14 @@ type pageV2 struct {
 
 func renderV2(c *content, judged *lens.Judgement, raw []byte) ([]byte, error) {
 	s := &c.Receipt.Statement
-	p := pageV2{page: newPage(c, raw)}
+	p := pageV2{page: newPage(c, raw), RuleLens: receipt.RuleLens(s.Description, judged)}
 	if s.Settled != nil && s.Settled.ValidUntil != 0 {
 		p.End = bound(int64(s.Settled.ValidUntil))
 	}
 
-	decided := judged.Verdict == lens.Settled || judged.Verdict == lens.Challenged
-	switch {
-	case judged.Preferred != nil:
+	if judged.Preferred != nil {
 		p.Preferred = new(*judged.Preferred)
 		p.Preferred.Source = preferredName(c, judged.Preferred.Source)
-	case s.Description != nil && len(judged.Shown) > 0 && !decided:
-		p.RuleLens = s.Description.Lens
 	}
 	return execute(v2Source, p)
 }
