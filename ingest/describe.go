@@ -78,7 +78,7 @@ func busyWithSchemas(ctx context.Context) error {
 // prepareSchema builds and checks a schema, and adds the standing rules of a name that it takes over. They are copied
 // here and not by the log, so that schemas which are stored already, or are restored, keep their meaning.
 func (w *write) prepareSchema(build func(query.Reader) (*assertion.Schema, error)) (prepared *descriptions.Write, _ error) {
-	err := w.config.Engine.With(w.waitContext(), query.Options{}, func(r query.Reader) error {
+	err := w.config.Engine.With(w.waitContext(), query.Options{At: w.config.Now()}, func(r query.Reader) error {
 		p, err := build(r)
 		if err != nil {
 			return err

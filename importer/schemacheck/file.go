@@ -126,7 +126,7 @@ func (f *File) checkDecision(ctx context.Context, s *assertion.Settlement) error
 func SameDecision(d *v1.PastDecision, s *assertion.Settlement) bool {
 	sameValue := d.Value == s.Value || d.Value != nil && s.Value != nil && *d.Value == *s.Value
 	return sameValue && d.Subject == s.Subject && d.Predicate == s.Predicate && d.Denied == s.Denied && slices.Equal(d.Also, s.Also) &&
-		d.Reason == s.Reason && d.By == s.By
+		d.ValidUntil == s.ValidUntil && d.Reason == s.Reason && d.By == s.By
 }
 
 const alignSchemas = "give the predicate the same schema in both databases, or another name in one of them"

@@ -128,3 +128,15 @@ func TestTheClaimsOfAnOlderNodeAreCheckedHere(t *testing.T) {
 		}
 	}
 }
+
+func TestADecisionWithAnotherEndIsNoCopy(t *testing.T) {
+	const end = 4_000_000_000
+	inFile := &assertion.Settlement{Subject: "pan", Predicate: "p", Value: new(assertion.Number(1)), ValidUntil: end}
+
+	for stored, want := range map[uint64]bool{end: true, end + 1: false, 0: false} {
+		own := &v1.PastDecision{Subject: "pan", Predicate: "p", Value: inFile.Value, ValidUntil: stored}
+		if got := schemacheck.SameDecision(own, inFile); got != want {
+			t.Errorf("with the end %d, it is a copy: %t", stored, got)
+		}
+	}
+}

@@ -29,7 +29,7 @@ func schema(t *testing.T, fields string) *assertion.Schema {
 }
 
 // story stores its steps. "=x" is a claim, "+x y" an edition that adds claims and withdraws none, and "!x" a decision.
-// Anything else is a schema.
+// "~x" is a decision that has ended. Anything else is a schema.
 func story(t *testing.T, steps ...string) *querytest.Fixture {
 	f := querytest.Empty(t)
 	for i, step := range steps {
@@ -45,6 +45,8 @@ func story(t *testing.T, steps ...string) *querytest.Fixture {
 			f.Write(claim(step[1:]))
 		case strings.HasPrefix(step, "!"):
 			f.Write(&assertion.Settlement{Subject: "mug", Predicate: "p", Value: new(assertion.Text(step[1:])), Reason: "weighed"})
+		case strings.HasPrefix(step, "~"):
+			f.Write(&assertion.Settlement{Subject: "mug", Predicate: "p", Value: new(assertion.Text(step[1:])), ValidUntil: 10_000, Reason: "weighed"})
 		case strings.HasPrefix(step, "+"):
 			var added []*assertion.Assertion
 			for value := range strings.FieldsSeq(step[1:]) {
@@ -85,6 +87,7 @@ func TestWhichSchemasAreRefused(t *testing.T) {
 		"a date order":             {stored: steps{dmy, "=05/03/2024"}, next: mdy, refused: "date_order"},
 		"a first date order":       {stored: steps{`"type":"date"`, "=05/03/2024"}, next: mdy},
 		"a decision":               {stored: steps{dmy, "!05/03/2024"}, next: mdy, refused: "date_order"},
+		"an ended decision":        {stored: steps{dmy, "~05/03/2024"}, next: mdy},
 		"a file clears a unit":     {stored: steps{kg, "=1.2"}, next: number, request: request{Strict: true}, refused: "unit"},
 		"its own source":           {stored: steps{kg, "=1.2"}, next: g, request: request{ExceptSources: []assertion.Hash{list}}},
 		"older values":             {stored: steps{kg, "=1.2", "!1.3"}, next: g, request: request{ExceptUntil: 100}},

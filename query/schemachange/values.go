@@ -74,7 +74,7 @@ func (c checker) checkDecisions(m descriptions.Move, harms func(assertion.Object
 		for _, decision := range decisions {
 			s := decision.Entry
 			after = assertion.Question{Subject: s.Subject, Predicate: s.Predicate}
-			if s.Predicate != m.Name || decision.Commit.Index <= c.exceptUntil {
+			if s.Predicate != m.Name || decision.Commit.Index <= c.exceptUntil || s.EndedBy(c.At) {
 				continue
 			}
 
