@@ -16,8 +16,8 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
 
-// dependsOnState finds the refusals of valid requests, which depend on the stored claims and schemas.
-var dependsOnState = regexp.MustCompile(`would then be read as|with many values both would count|does not fit the schema`)
+// dependsOnState finds the refusals of valid requests, which depend on the stored claims and schemas, or on the time.
+var dependsOnState = regexp.MustCompile(`would then be read as|with many values both would count|does not fit the schema|such a decision cannot end|which has passed`)
 
 // HTTP is the kindtest.Driver of a node, to which it sends what a client would. The node itself slices and sweeps.
 type HTTP struct {
