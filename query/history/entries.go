@@ -58,6 +58,7 @@ func (e *entryReader) add(r *record) {
 		happened.effect, happened.source = e.effectOfStep(r, entry), &entry.Source
 	case *assertion.Settlement:
 		e.decided = true
+		e.addPeriod(entry.Period(), r.stored, event{effect: changesRules})
 		for _, v := range entry.Named() { // a decided value needs no claim
 			e.decidedValues = append(e.decidedValues, v.Value)
 		}

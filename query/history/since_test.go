@@ -49,6 +49,14 @@ func TestSince(t *testing.T) {
 			f.set(scan, "fixed")
 			return since(decided)
 		},
+		"the end of a decision": func(f fixture) v1.Held {
+			f.set(scan, "open")
+			end := f.Store.Clock + 15
+			f.write(&assertion.Settlement{Subject: "a", Predicate: "state", Value: new(assertion.Text("accepted")), ValidUntil: end, Reason: "a test"})
+			f.set(scan, "open")
+			f.set(scan, "open")
+			return since(end)
+		},
 		"a retraction": func(f fixture) v1.Held {
 			f.set(scan, "open")
 			mistake := scan.claims("a", f.Store.Clock, "fixed")[0]
