@@ -48,6 +48,16 @@ func (p *Reached) Verdict() lens.AnswerVerdict {
 	return verdict
 }
 
+// ValidUntil is the first end of the questions' periods, or 0 if none has one.
+func (p *Reached) ValidUntil() (first uint64) {
+	for _, q := range p.Questions() {
+		if end := q.Input.EndOf(q.Resolution.Judgement); end != 0 && (first == 0 || end < first) {
+			first = end
+		}
+	}
+	return first
+}
+
 // Rule returns a standing rule that chose a value on the way, the first target's first. A cell with a rule waits for nobody,
 // so there is none while any of the questions waits for a decision.
 func (p *Reached) Rule(r query.Reader) (rule *v1.StandingRule, _ error) {
@@ -109,7 +119,7 @@ func (p *Reached) Join(r query.Reader, answers []*v1.Answer) (_ *v1.Answer, err 
 	}
 
 	out.Subject, out.Predicate, out.Verdict, out.Via = p.Reference.Ask.Filter.Subject, p.Hop.Name, string(p.Verdict()), p.Via()
-	out.Truncated = out.Truncated || p.Reference.Input.Truncated
+	out.Truncated, out.ValidUntil = out.Truncated || p.Reference.Input.Truncated, p.ValidUntil()
 
 	way := fmt.Sprintf("%.80q refers to %s (%s).", p.Hop.Reference, quoteSome(out.Via.Targets), out.Via.Verdict)
 	if out.Reason != "" {

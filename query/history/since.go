@@ -29,10 +29,19 @@ type wanted struct {
 	questions []assertion.Question
 }
 
-// Want makes Fill set the time of a value. If that rests on several questions, it is the latest of theirs.
-func (s *Since) Want(held *v1.Held, questions ...assertion.Question) {
+// Want makes Fill set the time of a cell. If that passes through a reference, it is the latest of the reference's and
+// the targets'.
+func (s *Since) Want(held *v1.Held, cell assertion.Question, via *v1.Via) {
 	if s.known == nil {
 		s.known = map[assertion.Question]beginning{}
+	}
+
+	questions := []assertion.Question{cell}
+	if via != nil {
+		questions[0].Predicate = via.Reference
+		for _, target := range via.Targets {
+			questions = append(questions, assertion.Question{Subject: target, Predicate: via.Predicate})
+		}
 	}
 
 	s.wanted = append(s.wanted, wanted{held, questions})
@@ -46,7 +55,7 @@ func (s *Since) Want(held *v1.Held, questions ...assertion.Question) {
 // WantAnswer is Want for a whole answer, unless that has no value.
 func (s *Since) WantAnswer(a *v1.Answer) {
 	if a.Verdict != v1.VerdictNone {
-		s.Want(&a.Held, assertion.Question{Subject: a.Subject, Predicate: a.Predicate})
+		s.Want(&a.Held, assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, a.Via)
 	}
 }
 

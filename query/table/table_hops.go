@@ -87,7 +87,7 @@ func (t *Table) hopCell(r query.Reader, reached *find.Reached, row *tableRow) (c
 	}
 
 	cell.Value, cell.Typed = cellValue(values), column.typed(shown, values)
-	cell.Verdict, cell.Via = string(reached.Verdict()), reached.Via()
+	cell.Verdict, cell.Via, cell.ValidUntil = string(reached.Verdict()), reached.Via(), reached.ValidUntil()
 
 	reference := &reached.Reference
 	if j := reference.Resolution.Judgement; marks.tied > 0 || len(reference.Input.Taken(j)) < len(j.Shown) {

@@ -55,7 +55,7 @@ func (t *Table) addSince(lines []v1.TableLine) error {
 		for predicate, cell := range line.Row.Cells {
 			if cell.HistoryExpired == nil {
 				dated[place{line.Row, predicate}] = &cell
-				since.Want(&cell.Held, assertion.Question{Subject: line.Row.Subject, Predicate: predicate})
+				since.Want(&cell.Held, assertion.Question{Subject: line.Row.Subject, Predicate: predicate}, cell.Via)
 			}
 		}
 	}

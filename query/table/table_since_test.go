@@ -7,6 +7,9 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/load/paging"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
@@ -41,6 +44,42 @@ func TestCellsSayForWhatTimeTheyHold(t *testing.T) {
 		}
 		if cells != len(want) {
 			t.Errorf("the table has %d cells", cells)
+		}
+	}
+}
+
+func TestAHopHasTheLaterSinceAndTheEarlierEnd(t *testing.T) {
+	f := tracking(querytest.Empty(t))
+	until := func(end uint64) string {
+		return fmt.Sprintf(`{"valid_until":%q}`, time.Unix(int64(end), 0).UTC().Format(time.RFC3339))
+	}
+	f.Write(&assertion.Schema{Name: "owner", Type: assertion.TypeEntity, Values: assertion.ValuesOne})
+	f.Write(querytest.Offer("barn", "owner", assertion.Reference("ann"), "lease", until(now+100)))
+	f.Write(querytest.Offer("ann", "town", assertion.Text("Ely"), "lease", until(now+200)))
+	f.Write(querytest.Offer("loft", "owner", assertion.Reference("ann"), "lease", ""))
+
+	want := map[string]v1.Held{"barn": {Since: now + 20, ValidUntil: now + 100}, "loft": {Since: now + 30, ValidUntil: now + 200}}
+	req := table.TableRequest{Answers: true}
+	req.Filter, req.Lens, req.Since = query.Under("", ""), query.ParsedDefaultLens, true
+	req.Where, req.Show, req.Window = []string{"owner.town=Ely"}, []string{"owner.town"}, paging.Window{Limit: 100}
+
+	rows := f.table(req).Rows
+	found, err := query.Run(f.Context(), f.Engine, f.Options, find.Find, req.FindRequest)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(rows) != len(want) || len(found.Response.Matches) != len(want) {
+		t.Fatalf("the table has %d rows, and find %d matches", len(rows), len(found.Response.Matches))
+	}
+
+	for _, row := range rows {
+		if cell, held := row.Cells["owner.town"], want[row.Subject]; cell.Held != held || cell.Answer.Held != held {
+			t.Errorf("the cell of %s is %+v, want %+v", row.Subject, cell, held)
+		}
+	}
+	for _, match := range found.Response.Matches {
+		if got := match.Answers[0].Held; got != want[match.Subject] {
+			t.Errorf("find has %+v for %s, want %+v", got, match.Subject, want[match.Subject])
 		}
 	}
 }
