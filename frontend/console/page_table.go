@@ -302,10 +302,6 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow, lab
 	for _, c := range columns {
 		view.Columns = append(view.Columns, view.sortable(c, view.Sort))
 	}
-	since := ""
-	if view.Since {
-		since = "true"
-	}
 
 	onPage, numbersAhead := map[verdict]int{}, make([]int, len(columns))
 	for _, row := range rows {
@@ -349,7 +345,12 @@ func (view *tableView) evidenceOf(subject, predicate string, via *v1.Via) string
 	default:
 		subject, predicate = via.Targets[0], via.Predicate
 	}
-	return address("/console/question", "subject", subject, "predicate", predicate, "lens", view.Lens)
+
+	since := ""
+	if view.Since {
+		since = "true"
+	}
+	return address("/console/question", "subject", subject, "predicate", predicate, "lens", view.Lens, "since", since)
 }
 
 func (view *tableView) paginate(end *v1.TableEnd) {
