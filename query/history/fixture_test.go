@@ -98,7 +98,7 @@ func (f fixture) sinceOf(questions ...assertion.Question) []v1.Held {
 		var since history.Since
 		held := make([]v1.Held, len(questions))
 		for i, q := range questions {
-			since.Want(&held[i], q)
+			since.Want(&held[i], q, nil)
 		}
 		return held, since.Fill(r, a, query.ParsedDefaultLens)
 	}, query.Ask{Aliases: true})

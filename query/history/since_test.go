@@ -154,8 +154,8 @@ func TestAValueOfSeveralQuestionsHasTheirLatestTime(t *testing.T) {
 	got := querytest.Run(f.Fixture, func(r query.Reader, a query.Ask) (*[2]v1.Held, error) {
 		var since history.Since
 		held := new([2]v1.Held)
-		since.Want(&held[0], stateOf("a"), stateOf("b"))
-		since.Want(&held[1], stateOf("b"), stateOf("a"))
+		since.Want(&held[0], stateOf("a"), &v1.Via{Reference: "state", Targets: []string{"b"}, Predicate: "state"})
+		since.Want(&held[1], stateOf("b"), &v1.Via{Reference: "state", Targets: []string{"a"}, Predicate: "state"})
 		return held, since.Fill(r, a, query.ParsedDefaultLens)
 	}, query.Ask{Aliases: true})
 	if got[0].Since != later || got[1].Since != later {

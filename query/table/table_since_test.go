@@ -57,6 +57,7 @@ func TestAHopHasTheLaterSinceAndTheEarlierEnd(t *testing.T) {
 	f.Write(querytest.Offer("barn", "owner", assertion.Reference("ann"), "lease", until(now+100)))
 	f.Write(querytest.Offer("ann", "town", assertion.Text("Ely"), "lease", until(now+200)))
 	f.Write(querytest.Offer("loft", "owner", assertion.Reference("ann"), "lease", ""))
+	f.Options.At = f.Store.Clock
 
 	want := map[string]v1.Held{"barn": {Since: now + 20, ValidUntil: now + 100}, "loft": {Since: now + 30, ValidUntil: now + 200}}
 	req := table.TableRequest{Answers: true}
@@ -64,7 +65,7 @@ func TestAHopHasTheLaterSinceAndTheEarlierEnd(t *testing.T) {
 	req.Where, req.Show, req.Window = []string{"owner.town=Ely"}, []string{"owner.town"}, paging.Window{Limit: 100}
 
 	rows := f.table(req).Rows
-	found, err := query.Run(f.Context(), f.Engine, f.Options, find.Find, req.FindRequest)
+	found, err := query.Run(impatient{f.Context()}, f.Engine, f.Options, find.Find, req.FindRequest)
 	if err != nil {
 		t.Fatal(err)
 	}
