@@ -62,7 +62,7 @@ func TestAHopHasTheLaterSinceAndTheEarlierEnd(t *testing.T) {
 	want := map[string]v1.Held{"barn": {Since: now + 20, ValidUntil: now + 100}, "loft": {Since: now + 30, ValidUntil: now + 200}}
 	req := table.TableRequest{Answers: true}
 	req.Filter, req.Lens, req.Since = query.Under("", ""), query.ParsedDefaultLens, true
-	req.Where, req.Show, req.Window = []string{"owner.town=Ely"}, []string{"owner.town"}, paging.Window{Limit: 100}
+	req.Where, req.Show, req.Window = []string{"owner.town"}, []string{"owner.town"}, paging.Window{Limit: 100}
 
 	rows := f.table(req).Rows
 	found, err := query.Run(impatient{f.Context()}, f.Engine, f.Options, find.Find, req.FindRequest)
