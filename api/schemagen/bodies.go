@@ -114,6 +114,7 @@ func bodies() []any {
 		v1.Health{},
 		v1.HeldBackup{},
 		v1.HeldClaims{},
+		v1.Held{},
 		v1.Hop{},
 		v1.ImpactResponse{},
 		v1.ImportCounts{},
