@@ -72,7 +72,7 @@ func (p *Plan) renewTime(ctx context.Context, modified uint64) error {
 		return nil
 	}
 
-	sources, err := p.FirstSources(ctx, 1)
+	sources, err := p.Mapping().firstSources(ctx, p.table, 1)
 	if len(sources) == 0 {
 		return err
 	}

@@ -18,14 +18,20 @@ type History interface {
 	LastImportOf(ctx context.Context, source, file string) (basis.ImportTimes, error)
 }
 
+// firstSources returns up to limit of the sources that the first rows of a table name.
+func (m *Mapping) firstSources(ctx context.Context, t *table.Table, limit int) ([]string, error) {
+	if column, err := t.Index(m.SourceColumn); m.SourceColumn != "" && err == nil {
+		return t.FirstNames(ctx, column, limit)
+	}
+	return []string{table.CleanName(m.Source)}, nil
+}
+
 // lastLayout puts together the layouts that the first sources of a table had.
 func (m *Mapping) lastLayout(ctx context.Context, t *table.Table, history History) (all basis.Layout, _ error) {
 	const mostSources = 5
-	sources := []string{table.CleanName(m.Source)}
-	if column, err := t.Index(m.SourceColumn); m.SourceColumn != "" && err == nil {
-		if sources, err = t.FirstNames(ctx, column, mostSources); err != nil {
-			return all, err
-		}
+	sources, err := m.firstSources(ctx, t, mostSources)
+	if err != nil {
+		return all, err
 	}
 
 	for _, source := range sources {
