@@ -168,10 +168,11 @@ test-postgres: build $(PYTHON_TOOLS) ## Test the example that keeps a copy in Po
 test-sdk-openapi: build $(PYTHON_TOOLS) ## Test /openapi.json with a generated Python client and schemathesis
 	$(WITH_PYTHON) cd tests/openapi && ruff format --check && ruff check && mypy && pytest -q
 
-test-sdk-writers: $(PYTHON_TOOLS) $(NODE_MODULES) ## Write random histories through all three SDKs, and compare the answers with a model: SEED=0 HISTORIES=2000
+test-sdk-writers: $(PYTHON_TOOLS) $(NODE_MODULES) ## Compare random histories through all three SDKs with a model, and try the rules of writing in Python: SEED=0 HISTORIES=2000
 	$(NPM) run build
 	$(NPM) run build:dev
 	$(WITH_PYTHON) $(GO) test -count=1 -vet=off -timeout 30m ./tests/writers -sdks -histories '$(HISTORIES)' -seed '$(SEED)'
+	$(WITH_PYTHON) $(GO) test -count=1 -vet=off ./tests/writerules -python
 
 test-race test-race-rest: export GOGC := 300
 test-race test-race-rest: export CGO_ENABLED := 1

@@ -1,10 +1,13 @@
 package laws
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"io"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -150,7 +153,15 @@ func (d *delivery) byClient(w *world, s source) {
 }
 
 func (d *delivery) post(path string, body any) []byte {
-	return d.postAs("application/json", path, d.json(body))
+	response, err := http.Post(d.url+path, "application/json", bytes.NewReader(d.json(body)))
+	d.check(err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	d.check(err)
+	if response.StatusCode >= http.StatusBadRequest {
+		d.Fatalf("%s: %s %s", path, response.Status, text)
+	}
+	return text
 }
 
 func (d *delivery) byHTTP(w *world, s source) {
