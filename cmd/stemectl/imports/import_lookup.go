@@ -22,57 +22,36 @@ type plainLookup struct {
 	absent bool
 }
 
-func (l *plainLookup) Description(ctx context.Context, predicate string) (d *assertion.Schema, _ error) {
-	err := l.ask(ctx, func(ctx context.Context) (err error) {
-		d, err = l.cluster.Description(ctx, predicate)
-		return err
-	})
-	return d, err
+func (l *plainLookup) Description(ctx context.Context, predicate string) (*assertion.Schema, error) {
+	return askCluster(ctx, l, func(ctx context.Context) (*assertion.Schema, error) { return l.cluster.Description(ctx, predicate) })
 }
 
-func (l *plainLookup) DateOrders(ctx context.Context, source string) (orders map[string]table.DateFormat, _ error) {
-	err := l.ask(ctx, func(ctx context.Context) (err error) {
-		orders, err = l.cluster.DateOrders(ctx, source)
-		return err
+func (l *plainLookup) DateOrders(ctx context.Context, source string) (map[string]table.DateFormat, error) {
+	return askCluster(ctx, l, func(ctx context.Context) (map[string]table.DateFormat, error) {
+		return l.cluster.DateOrders(ctx, source)
 	})
-	return orders, err
 }
 
-func (l *plainLookup) UsedTime(ctx context.Context, source, subject string, times []uint64) (used uint64, _ error) {
-	err := l.ask(ctx, func(ctx context.Context) (err error) {
-		used, err = l.cluster.UsedTime(ctx, source, subject, times)
-		return err
-	})
-	return used, err
+func (l *plainLookup) UsedTime(ctx context.Context, source, subject string, times []uint64) (uint64, error) {
+	return askCluster(ctx, l, func(ctx context.Context) (uint64, error) { return l.cluster.UsedTime(ctx, source, subject, times) })
 }
 
-func (l *plainLookup) LastLayout(ctx context.Context, source string) (last basis.Layout, _ error) {
-	err := l.ask(ctx, func(ctx context.Context) (err error) {
-		last, err = l.cluster.LastLayout(ctx, source)
-		return err
-	})
-	return last, err
+func (l *plainLookup) LastLayout(ctx context.Context, source string) (basis.Layout, error) {
+	return askCluster(ctx, l, func(ctx context.Context) (basis.Layout, error) { return l.cluster.LastLayout(ctx, source) })
 }
 
-func (l *plainLookup) HasSubject(ctx context.Context, source, subject string) (has bool, _ error) {
-	err := l.ask(ctx, func(ctx context.Context) (err error) {
-		has, err = l.cluster.HasSubject(ctx, source, subject)
-		return err
-	})
-	return has, err
+func (l *plainLookup) HasSubject(ctx context.Context, source, subject string) (bool, error) {
+	return askCluster(ctx, l, func(ctx context.Context) (bool, error) { return l.cluster.HasSubject(ctx, source, subject) })
 }
 
-func (l *plainLookup) LastImportOf(ctx context.Context, source, file string) (times basis.ImportTimes, _ error) {
-	err := l.ask(ctx, func(ctx context.Context) (err error) {
-		times, err = l.cluster.LastImportOf(ctx, source, file)
-		return err
-	})
-	return times, err
+func (l *plainLookup) LastImportOf(ctx context.Context, source, file string) (basis.ImportTimes, error) {
+	return askCluster(ctx, l, func(ctx context.Context) (basis.ImportTimes, error) { return l.cluster.LastImportOf(ctx, source, file) })
 }
 
-func (l *plainLookup) ask(ctx context.Context, question func(context.Context) error) (err error) {
+// askCluster returns the answer to a question, or the zero value if there is no database to ask.
+func askCluster[T any](ctx context.Context, l *plainLookup, question func(context.Context) (T, error)) (answer T, err error) {
 	if l.absent || !l.app.HasDatabase() {
-		return nil
+		return answer, nil
 	}
 	if l.cluster.Node == nil {
 		l.cluster.Node, err = l.app.Client()
@@ -83,12 +62,12 @@ func (l *plainLookup) ask(ctx context.Context, question func(context.Context) er
 		defer cancel()
 	}
 	if err == nil {
-		err = question(ctx)
+		answer, err = question(ctx)
 	}
 	if err == nil || !l.dryRun {
-		return err
+		return answer, err
 	}
 	l.absent = true
 	fmt.Fprintln(l.notes, "note: the descriptions of the predicates cannot be read, so the cells are not checked, and are shown as they are written")
-	return nil
+	return answer, nil
 }
