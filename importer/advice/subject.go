@@ -13,6 +13,7 @@ import (
 //	sensor, time, temp    sensor is the subject, and time dates its claims
 //	from, to, km          both towns are the subject
 //	date, steps           there are no names, so each day is a subject
+//	date, wind, sky       nor are "rain" and "sun" names
 
 // nameLike matches headings under which things are usually named.
 var nameLike = regexp.MustCompile(`(^|[ _.$-])(name|title|key|code|id|entity|item)$`)
@@ -93,6 +94,9 @@ func (s *subjectSearch) candidates() []*column {
 	s.lookUp(candidates)
 
 	times := s.timeColumns(append([]*column{s.timestamp}, s.free...))
+	if len(times) > 0 {
+		candidates = slices.DeleteFunc(candidates, func(c *column) bool { return s.describesDays(c, times[0]) })
+	}
 	others := slices.Concat(times, slices.DeleteFunc(slices.Clone(candidates), (*column).holdsNumbers))
 	if len(others) == 0 {
 		return candidates
@@ -121,6 +125,16 @@ func (s *subjectSearch) lookUp(candidates []*column) {
 }
 
 func (c *column) holdsNumbers() bool { return 2*c.amounts > c.filled }
+
+// describesDays reports whether a column is one more observation in a table with a row for each day, as the weather is.
+// Its few words then stand behind a measurement.
+func (s *subjectSearch) describesDays(c, days *column) bool {
+	isDiary := days.times.clocks == 0 && identifies(days) > unique
+	hasFewWords := distinct(c) > 1 && identifies(c) < repeated
+	isName := s.known[c] > 0 || nameLike.MatchString(strings.ToLower(c.name))
+	standsBetween := func(m *column) bool { return m.holdsNumbers() && days.position < m.position && m.position < c.position }
+	return isDiary && hasFewWords && !isName && slices.ContainsFunc(s.free, standsBetween)
+}
 
 // holdsCodes reports whether a column of numbers names things, and is no measurement. others are the columns of texts and times.
 func (s *subjectSearch) holdsCodes(c *column, times, others []*column) bool {
