@@ -41,7 +41,13 @@ func stateTool(t *trial, s statement) error {
 	return t.callTool(s, "state", map[string]any{"claims": []any{t.toolClaim(s)}})
 }
 
-func correctTool(t *trial, s statement) error { return t.callTool(s, "correct", t.toolClaim(s)) }
+// correctTool states a question's first value, which the tool does not take.
+func correctTool(t *trial, s statement) error {
+	if t.count() == 0 {
+		return stateTool(t, s)
+	}
+	return t.callTool(s, "correct", t.toolClaim(s))
+}
 
 func rememberTool(t *trial, s statement) error {
 	subject := t.rows(s)[0].Subject

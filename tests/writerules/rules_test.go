@@ -126,7 +126,13 @@ func eraseAtItsOrigin(t *trial) {
 
 	next := says("healthy")
 	next.aboutNeighbour = true
-	t.judge(t.stating(next), func() bool { return !t.holds(t.secret()) && !t.holds(t.subject) })
+	isGone := func() bool { return !t.holds(t.secret()) && !t.holds(t.subject) }
+	t.judge(t.stating(next), isGone)
+
+	if t.way.column == export { // whose refusal advises this
+		t.want = right
+		t.judge(func() error { return importExport("--mirror")(t) }, isGone)
+	}
 }
 
 func dateByYear(t *trial) {

@@ -21,7 +21,6 @@ const (
 	agent   = "MCP"
 	console = "console"
 	export  = "export"
-	mirror  = "mirror"
 	backup  = "backup"
 )
 
@@ -55,17 +54,18 @@ func exempt(reason string) cell { return cell{isExempt, reason} }
 func excluded(reason string) cell { return cell{isExcluded, reason} }
 
 var (
-	noSchema = excluded("it writes no schema")
-	noList   = excluded("it states one value at a time")
-	noText   = excluded("its time is a number, and not a text to read")
+	noSchema  = excluded("it writes no schema")
+	noList    = excluded("it states one value at a time")
+	noText    = excluded("its time is a number, and not a text to read")
+	noMistake = excluded("it needs an earlier claim of the agent to correct")
 
 	plainClaim = exempt("a plain claim records what somebody has said, and replaces nothing of others")
 	otherAgent = exempt("an agent's claim is a rival of what other agents have said")
+	corrected  = exempt("a correction says that the newer value was wrong")
 	copied     = exempt("signed claims are copied as they are")
-	follows    = exempt("a mirror follows the schemas of its database")
 
 	invalid      = refused("predicate_invalid")
-	rereads      = refused("would (be|become|read|turn)")
+	rereads      = refused("would then be read as")
 	fileRereads  = refused("a schema would change what values mean")
 	comesBack    = refused("replaced")
 	misfit       = refused("whole number|integer")
@@ -83,7 +83,7 @@ type cells map[string]cell
 // readingStays has the cells of a schema that would make a stored value another one.
 var readingStays = cells{
 	set: invalid, batch: invalid, assert: invalid, plain: noSchema, edition: noSchema, job: fileRereads, frame: noSchema,
-	memory: noSchema, agent: noSchema, console: rereads, export: fileRereads, mirror: follows, backup: fileRereads,
+	memory: noSchema, agent: noSchema, console: rereads, export: fileRereads, backup: fileRereads,
 }
 
 var table = []struct {
@@ -93,62 +93,63 @@ var table = []struct {
 }{
 	{"a schema changes only what it names", addType, cells{
 		set: right, batch: right, assert: right, plain: noSchema, edition: noSchema, job: right, frame: noSchema,
-		memory: noSchema, agent: noSchema, console: right, export: right, mirror: follows, backup: right,
+		memory: noSchema, agent: noSchema, console: right, export: right, backup: right,
 	}},
 	{"a unit changes no stored amount", changeUnit, readingStays},
 	{"a decimal mark changes no stored amount", changeDecimalMark, readingStays},
 	{"a date order changes no stored date", changeDateOrder, readingStays},
 	{"a value may get its first reading", giveFirstUnit, cells{
 		set: right, batch: right, assert: right, plain: noSchema, edition: noSchema, job: right, frame: noSchema,
-		memory: noSchema, agent: noSchema, console: right, export: right, mirror: right, backup: right,
+		memory: noSchema, agent: noSchema, console: right, export: right, backup: right,
 	}},
 	{"no schema brings back a replaced value", allowManyValues, cells{
 		set: invalid, batch: invalid, assert: invalid, plain: noSchema, edition: noSchema, job: fileRereads, frame: noSchema,
-		memory: noSchema, agent: noSchema, console: comesBack, export: fileRereads, mirror: follows, backup: right,
+		memory: noSchema, agent: noSchema, console: comesBack, export: fileRereads, backup: right,
 	}},
 	{"no older statement brings back a replaced value", repeatOlderValue, cells{
 		set: right, batch: right, assert: right, plain: right, edition: earlierDated, job: earlierDated, frame: earlierDated,
-		memory: right, agent: right, console: right, consoleEdition: earlierDated, export: right, mirror: right, backup: right,
+		memory: right, agent: right, memoryCorrect: corrected, agentCorrect: corrected,
+		console: right, consoleEdition: earlierDated, export: right, backup: right,
 	}},
 	{"a value fits its type", writeFraction, cells{
 		set: misfit, batch: misfit, assert: plainClaim, plain: misfit, edition: misfit, job: misfit, frame: misfit,
-		memory: plainClaim, agent: plainClaim, console: misfit, export: copied, mirror: copied, backup: copied,
+		memory: plainClaim, agent: plainClaim, agentCorrect: noMistake, console: misfit, export: copied, backup: copied,
 	}},
 	{"a value is one of those allowed", writeUnlistedValue, cells{
 		set: notAllowed, batch: notAllowed, assert: plainClaim, plain: notAllowed, edition: notAllowed, job: notAllowed, frame: notAllowed,
-		memory: plainClaim, agent: plainClaim, console: notAllowed, export: copied, mirror: copied, backup: copied,
+		memory: plainClaim, agent: plainClaim, agentCorrect: noMistake, console: notAllowed, export: copied, backup: copied,
 	}},
 	{"another signer's value stays alone", writeOverAnotherSigner, cells{
 		set: otherSigner, batch: otherSigner, assert: plainClaim, plain: otherSigner, edition: otherSigner, job: otherSigner, frame: otherSigner,
-		memory: otherAgent, agent: otherAgent, console: otherSigner, export: copied, mirror: copied, backup: copied,
+		memory: otherAgent, agent: otherAgent, agentCorrect: noMistake, console: otherSigner, export: copied, backup: copied,
 	}},
 	{"a refusal for a lost key stores no fact", writeWithNewKey, cells{
 		set: otherSigner, batch: otherSigner, assert: plainClaim, plain: otherSigner, edition: otherKey, job: otherKey, frame: otherKey,
-		memory: lostKey, agent: lostKey, console: otherSigner, consoleEdition: otherKey, export: copied, mirror: copied, backup: copied,
+		memory: lostKey, agent: lostKey, console: otherSigner, consoleEdition: otherKey, export: copied, backup: copied,
 	}},
 	{"a shorter list drops a value", shortenList, cells{
 		set: right, batch: right, assert: noList, plain: right, edition: right, job: right, frame: right,
-		memory: right, agent: right, console: right, export: right, mirror: right, backup: right,
+		memory: right, agent: right, console: right, export: right, backup: right,
 	}},
 	{"an erased value does not come back", repeatErasedValue, cells{
 		set: erased, batch: erased, assert: erased, plain: right, edition: right, job: right, frame: right,
-		memory: erased, agent: erased, console: right, export: right, mirror: right, backup: right,
+		memory: erased, agent: erased, agentCorrect: noMistake, console: right, export: right, backup: right,
 	}},
 	{"an erased value does not stay", eraseAtItsOrigin, cells{
 		set: right, batch: right, assert: right, plain: right, edition: right, job: right, frame: right,
-		memory: right, agent: right, console: right, export: refused("--mirror"), mirror: right, backup: right,
+		memory: right, agent: right, agentCorrect: noMistake, console: right, export: refused("--mirror"), backup: right,
 	}},
 	{"four digits are a year", dateByYear, cells{
 		set: right, batch: right, assert: right, plain: right, edition: right, job: right, frame: right,
-		memory: right, agent: right, console: right, export: right, mirror: right, backup: right,
+		memory: right, agent: right, agentCorrect: noMistake, console: right, export: right, backup: right,
 	}},
 	{"a time keeps its zone", dateWithOffset, cells{
 		set: right, batch: right, assert: right, plain: right, edition: right, job: right, frame: right,
-		memory: right, agent: right, console: right, export: right, mirror: right, backup: right,
+		memory: right, agent: right, agentCorrect: noMistake, console: right, export: right, backup: right,
 	}},
 	{"a time with two readings is refused", dateAmbiguously, cells{
 		set: noText, batch: noText, assert: twoReadings, plain: twoReadings, edition: twoReadings, job: twoReadings, frame: twoReadings,
-		memory: twoReadings, agent: twoReadings, console: twoReadings, export: noText, mirror: noText, backup: noText,
+		memory: refused("zone"), agent: twoReadings, agentCorrect: noMistake, console: twoReadings, export: noText, backup: noText,
 	}},
 }
 

@@ -49,7 +49,6 @@ var ways = []way{
 	{name: consoleEdition, column: console, state: upload(true), describe: submitSchema, hasRows: true},
 
 	copyBy(export, importExport(), "POST /v1/predicates"),
-	copyBy(mirror, importExport("--mirror")),
 	copyBy(backup, restoreBackup, "stemectl backup restore", "POST /v1/cluster/restore"),
 }
 

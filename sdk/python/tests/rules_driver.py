@@ -4,6 +4,7 @@ import json
 import logging
 import sys
 import warnings
+from datetime import UTC, datetime
 from typing import Any
 
 import pandas as pd
@@ -13,6 +14,13 @@ from stemedb import Client, Key, Memory, StemeDBError
 
 def value_of(row: dict[str, Any]) -> Any:
     return row["values"] if len(row["values"]) > 1 else row["values"][0]
+
+
+def moment(text: str) -> datetime:
+    """A memory takes no text for a time. The one with two readings becomes one without a zone."""
+    if text.isdigit():
+        return datetime(int(text), 1, 1, tzinfo=UTC)
+    return datetime.strptime(text, "%d/%m/%Y") if "/" in text else datetime.fromisoformat(text)
 
 
 def import_dataframe(call: dict[str, Any]) -> None:
@@ -28,7 +36,8 @@ def remember_text(memory: Memory, call: dict[str, Any]) -> None:
     text = f"{row['subject']} has {row['values']}."
     fact = {"action": "update", "subject": row["subject"], "predicate": call["predicate"]}
     found = [{**fact, "value": str(value), "quote": text} for value in row["values"]]
-    memory.remember_text(text, call["source"], model=lambda _: found, timestamp=call["time"])
+    chat, when = [{"role": "user", "content": text}], moment(call["time"])
+    memory.remember_text(chat, call["source"], model=lambda _: found, timestamp=when)
 
 
 def perform(call: dict[str, Any]) -> None:
@@ -41,9 +50,9 @@ def perform(call: dict[str, Any]) -> None:
     with Memory(call["url"], agent=call["agent"], key=Key(bytes.fromhex(call["seed"]))) as memory:
         match call["do"]:
             case "remember":
-                memory.remember(*fact, timestamp=call["time"])
+                memory.remember(*fact, timestamp=moment(call["time"]))
             case "correct":
-                memory.correct(*fact, timestamp=call["time"])
+                memory.correct(*fact, timestamp=moment(call["time"]))
             case "remember_text":
                 remember_text(memory, call)
             case unknown:
