@@ -400,7 +400,7 @@ export interface paths {
         put?: never;
         /**
          * Store one signed claim
-         * @description The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. If the source does not say just what was written, the answer has `counts: false` and `why_not`. With authentication on: the role write or admin.
+         * @description The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. If the source does not say just what was written, the answer has `counts: false` and `why_not`. To set a value, as the SDKs' `set` does, sign the claim with `"stemedb:complete": true` and a new random text as `"stemedb:event"` in its `source_metadata`. It then replaces all that its signer has given for that source on the question. The claims of a list have the same timestamp, and the event's text as `"stemedb:list"` too. To unset, set the Reference `stemedb:unknown`. Retry with the same signed claims. With authentication on: the role write or admin.
          */
         post: operations["assert"];
         delete?: never;
@@ -1036,7 +1036,7 @@ export interface paths {
         put?: never;
         /**
          * Settle a question, or reopen it
-         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. `value` and `also` are the whole answer. If the predicate has many values, they are accepted or denied, earlier decisions on other values stay, and the rest is judged by the evidence. The header `X-Verbatim: true` stores a decision from an export as it is. With authentication on: the role reviewer or admin.
+         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. `value` and `also` are the whole answer. If the predicate has many values, they are accepted or denied, earlier decisions on other values stay, and the rest is judged by the evidence. With `valid_until`, which must lie in the future, the question is open again from then on. A decision on a list cannot end. The header `X-Verbatim: true` stores a decision from an export as it is. With authentication on: the role reviewer or admin.
          */
         post: operations["settle"];
         delete?: never;
@@ -1680,7 +1680,7 @@ export interface paths {
         put?: never;
         /**
          * Replace a predicate's whole schema
-         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. Another unit is refused while plain numbers are stored in the present one, except in a stage or with `X-Verbatim`. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
+         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. It is refused if it would change a stored amount or date, or bring back a value that an edition has replaced, except in a stage or with `X-Verbatim`. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
          */
         post: operations["describePredicate"];
         delete?: never;
@@ -1688,9 +1688,29 @@ export interface paths {
         head?: never;
         /**
          * Change a predicate's schema
-         * @description A field that is left out stays, and null clears it. A new type drops the fields that cannot go with it. A change under an alias goes to the predicate that has the alias. A name without a schema begins with that of a name that it takes as an alias. Another unit is refused while plain numbers are stored in the present one. With authentication on: the role reviewer or admin.
+         * @description A field that is left out stays, and null clears it. A new type drops the fields that cannot go with it. A change under an alias goes to the predicate that has the alias. A name without a schema begins with that of a name that it takes as an alias. It is refused if it would change a stored amount or date, or bring back a value that an edition has replaced. With authentication on: the role reviewer or admin.
          */
         patch: operations["changePredicate"];
+        trace?: never;
+    };
+    "/v1/predicates/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Check schemas against what is stored
+         * @description Refuses schemas that would change a stored amount or date, or bring back a value that an edition has replaced. Ask before you send schemas in a stage or with `X-Verbatim`. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        post: operations["checkSchemas"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/v1/query": {
@@ -2419,6 +2439,13 @@ export interface components {
             share: number;
             /** @description The values that answer the question, a decided one first; at most 100. */
             shown?: components["schemas"]["AnswerValue"][];
+            /** @description When this database began to give the value, in Unix seconds, if that was asked for. It is the time of a commit, or the bound of a period or a decision. A new verdict or another spelling does not move it. */
+            since?: number;
+            /**
+             * @description Why `since` is absent although it was asked for. With age, ageing or learnt trust made the change. With horizon, the history has expired, and with truncated it is too long to be read.
+             * @enum {string}
+             */
+            since_unknown?: "age" | "horizon" | "truncated";
             /** @description The verdict in fewer grades, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. A passage is Quoted or Contested. */
             status: string;
             subject?: string;
@@ -2432,6 +2459,8 @@ export interface components {
             unlisted?: number;
             /** @description The count of unlisted values is a lower bound, because the older values of a long history were not counted. */
             unlisted_at_least?: boolean;
+            /** @description When the period of the value ends, in Unix seconds. Of several values it is the first end. It is absent if a claim gives the value without an end. */
+            valid_until?: number;
             /** @description The first of the shown values. If the verdict is none, it is the reference stemedb:unknown. */
             value: components["schemas"]["Object"];
             /** @description Counts all distinct values, listed or not. */
@@ -2500,6 +2529,13 @@ export interface components {
             share: number;
             /** @description The values that answer the question, a decided one first; at most 100. */
             shown?: components["schemas"]["AnswerValue"][];
+            /** @description When this database began to give the value, in Unix seconds, if that was asked for. It is the time of a commit, or the bound of a period or a decision. A new verdict or another spelling does not move it. */
+            since?: number;
+            /**
+             * @description Why `since` is absent although it was asked for. With age, ageing or learnt trust made the change. With horizon, the history has expired, and with truncated it is too long to be read.
+             * @enum {string}
+             */
+            since_unknown?: "age" | "horizon" | "truncated";
             /** @description The verdict in fewer grades, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. A passage is Quoted or Contested. */
             status: string;
             subject?: string;
@@ -2513,6 +2549,8 @@ export interface components {
             unlisted?: number;
             /** @description The count of unlisted values is a lower bound, because the older values of a long history were not counted. */
             unlisted_at_least?: boolean;
+            /** @description When the period of the value ends, in Unix seconds. Of several values it is the first end. It is absent if a claim gives the value without an end. */
+            valid_until?: number;
             /** @description The first of the shown values. If the verdict is none, it is the reference stemedb:unknown. */
             value: components["schemas"]["Object"];
             /** @description Counts all distinct values, listed or not. */
@@ -2784,7 +2822,7 @@ export interface components {
              */
             source_class?: "Regulatory" | "Clinical" | "Observational" | "Expert" | "Community" | "Anecdotal" | "PeerReviewed";
             source_hash?: components["schemas"]["Hash"];
-            /** @description A JSON object of at most 8192 bytes in its RFC 8785 form. */
+            /** @description A JSON object of at most 8 KiB that is signed with the claim. Two marks in it make the claim a set. With "stemedb:complete": true, it replaces all earlier values of its signer on its source, even if the predicate has many values. A new random text as "stemedb:event" makes it a new claim, even if the same was stated in that second. The claims of one list have the same text as "stemedb:list". The members valid_from and valid_until give a period, and "denies": true says that the value does not hold. */
             source_metadata?: Record<string, unknown>;
             /** @description Names what the claim is about. Together with `predicate` it forms the question that claims may answer differently. UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
@@ -3219,6 +3257,8 @@ export interface components {
             predicate: string;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
+            /** @description When the decision ends, in Unix seconds or in the forms of a claim. */
+            valid_until?: number | string;
             /** @description The answer that settles the question. Without it, the question is reopened. */
             value?: components["schemas"]["Object"];
         };
@@ -3560,7 +3600,7 @@ export interface components {
             from: number;
             /** @description The steps end there, because the earlier history has expired. */
             horizon?: components["schemas"]["QuestionHorizon"];
-            /** @description Applying the changes may not give the later table: some are left out at a limit, or an answer at the later time is expired or truncated. */
+            /** @description Applying the changes may not give the later table: some are left out at a limit, an answer at the later time is expired or truncated, or an erasure has since taken a claim that was known at the earlier time. */
             incomplete?: boolean;
             index: number;
             lens: string;
@@ -4198,6 +4238,18 @@ export interface components {
             /** @enum {string} */
             status: "ok" | "recovering" | "no_leader" | "stopping" | "failed" | "removed" | "diverged";
         };
+        /** @description For what time an answer has its value. */
+        Held: {
+            /** @description When this database began to give the value, in Unix seconds, if that was asked for. It is the time of a commit, or the bound of a period or a decision. A new verdict or another spelling does not move it. */
+            since?: number;
+            /**
+             * @description Why `since` is absent although it was asked for. With age, ageing or learnt trust made the change. With horizon, the history has expired, and with truncated it is too long to be read.
+             * @enum {string}
+             */
+            since_unknown?: "age" | "horizon" | "truncated";
+            /** @description When the period of the value ends, in Unix seconds. Of several values it is the first end. It is absent if a claim gives the value without an end. */
+            valid_until?: number;
+        };
         /** @description A backup that may hold erased content. */
         HeldBackup: {
             /** @description When the schedule will remove it, in Unix seconds; absent if it never will. */
@@ -4307,6 +4359,8 @@ export interface components {
             /** @description The hash of a claim. */
             claim?: components["schemas"]["Hash"];
             description?: components["schemas"]["PredicateContent"];
+            /** @description Set for each schema that a job has written. It comes without `description` if others have changed that since. */
+            job_fields?: components["schemas"]["JobFields"];
             log_index: number;
             /** @description That of the claim, or else of the edition. */
             source?: components["schemas"]["ImportSource"];
@@ -4450,6 +4504,11 @@ export interface components {
             path: components["schemas"]["Hash"][];
             /** @description The number of leaves of that tree. */
             size: number;
+        };
+        /** @description Names the fields of a schema that a job has set, and that nobody has changed since. */
+        JobFields: {
+            fields: string[];
+            predicate: string;
         };
         /** @description Values that counted as one. */
         JoinedValues: {
@@ -5084,6 +5143,8 @@ export interface components {
             together?: number;
             /** @description Counts those of them on which nothing was decided afterwards. Only the history has it. */
             undoable?: number;
+            /** @description When the decision ends or has ended, in Unix seconds. It is absent if the decision has no end. */
+            valid_until?: number;
             /** @description What the question was settled on. It is absent if the question was reopened. */
             value?: components["schemas"]["Object"];
         };
@@ -5646,7 +5707,7 @@ export interface components {
              * @description The version of the rules by which the claims are counted.
              * @enum {integer}
              */
-            version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
+            version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
         };
         /** @description How far the cluster has come with counting claims again. Answers already reflect every succession and revocation meanwhile, but take longer. An API key that is restricted to a prefix sees neither number. */
         Recount: {
@@ -5766,6 +5827,8 @@ export interface components {
         };
         /** @description A record of another log. */
         RestoreRecord: {
+            /** @description An erasure which overrules does not list the decisions, aliases and other records that it took. The cluster then erases all of its own that have one of the names, except claims. */
+            by_name?: boolean;
             /** @description The entry of the other log that had the record. Decisions share a log entry here only with records that have the same index. */
             log_index?: number;
             /** @description A decision replaces the cluster's own, even if it does not continue the cluster's history. With an erasure, it says that the cluster also looks for its own copies of what that has erased. */
@@ -5784,6 +5847,8 @@ export interface components {
         };
         /** @description The JSON body of POST /v1/cluster/restore. */
         RestoreRequest: {
+            /** @description Stores nothing, and answers only with `held`. */
+            dry_run?: boolean;
             /** @description In the order of the log that they come from. */
             records: components["schemas"]["RestoreRecord"][];
         };
@@ -5795,6 +5860,8 @@ export interface components {
             diverged?: number[];
             /** @description Counts the records that the cluster already had, or of which it had a newer state. */
             existing: number;
+            /** @description Answers a dry run. It has the positions of the tombstones whose claims the cluster stores, and of the erasures that have a name on which it stores claims. */
+            held?: number[];
             /** @description The highest log index at which a record was processed; 0 if none reached the log. */
             index: number;
             /** @description Counts those of `added` that have replaced a decision or reopening of the cluster's own. */
@@ -5935,6 +6002,21 @@ export interface components {
             value: components["schemas"]["Object"];
             /** @description The value has lost at least half of its support. */
             weakened?: boolean;
+        };
+        /** @description The body of POST /v1/predicates/check. */
+        SchemaCheckRequest: {
+            /** @description Sources whose claims are left out, because they get new editions together with the schemas. */
+            except_sources?: components["schemas"]["Hash"][];
+            /** @description Leaves out what was stored up to this log index, because it was written for these schemas. */
+            except_until?: number;
+            /** @description Whole ones, in the order in which they would be stored. */
+            schemas: components["schemas"]["PredicateContent"][];
+            /** @description Also refuses to take a reading away, as by clearing a unit or by another type. */
+            strict?: boolean;
+        };
+        /** @description Answers POST /v1/predicates/check if the schemas change nothing that is stored. */
+        SchemaCheckResponse: {
+            index: number;
         };
         /** @description A question that a search found, with the skeptic's answer to it. In a search by value it may be a single value of a question. */
         SearchHit: {
@@ -6098,6 +6180,8 @@ export interface components {
             reason: string;
             /** @description Counts the claims that have come since the decision, up to 1000. */
             since: number;
+            /** @description When the decision ends, in Unix seconds. It is absent if the decision has no end. */
+            valid_until?: number;
             value: components["schemas"]["Object"];
         };
         /** @description A question with the decision that settled it. */
@@ -6124,6 +6208,8 @@ export interface components {
             since: number;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
+            /** @description When the decision ends, in Unix seconds. It is absent if the decision has no end. */
+            valid_until?: number;
             value: components["schemas"]["Object"];
         };
         /** @description An administrator's decision on a question. Answers show it first, but it changes none of them. The newest decision on a question counts. */
@@ -6146,6 +6232,8 @@ export interface components {
             reason: string;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
+            /** @description When the decision ends, in Unix seconds. From then on the question is as if it had been reopened. A request may also give a year, a month, a date or an RFC 3339 time, as for a claim. */
+            valid_until?: number | string;
             /** @description The answer that settles the question. A decision without a value reopens the question. */
             value?: components["schemas"]["Object"];
         };
@@ -6715,10 +6803,19 @@ export interface components {
             rivals?: string[];
             /** @description The standing rule of the predicate that chose the value, if one did. */
             rule?: components["schemas"]["StandingRule"];
+            /** @description When this database began to give the value, in Unix seconds, if that was asked for. It is the time of a commit, or the bound of a period or a decision. A new verdict or another spelling does not move it. */
+            since?: number;
+            /**
+             * @description Why `since` is absent although it was asked for. With age, ageing or learnt trust made the change. With horizon, the history has expired, and with truncated it is too long to be read.
+             * @enum {string}
+             */
+            since_unknown?: "age" | "horizon" | "truncated";
             /** @description The names of the strongest sources, at most 5 for each value, if they were asked for. */
             sources?: string[];
             /** @description The value in the type of its column. It is left out if that is `value` itself. */
             typed?: components["schemas"]["TypedValue"];
+            /** @description When the period of the value ends, in Unix seconds. Of several values it is the first end. It is absent if a claim gives the value without an end. */
+            valid_until?: number;
             /** @description A number, a boolean or a text, a list of those if several hold, or null if the answer is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu". */
             value: unknown;
             /** @enum {string} */
@@ -7853,6 +7950,11 @@ export interface operations {
                 voices?: "sources" | "agents";
                 /** @description With false, the answer leaves out the values that held before and `did_you_mean`, which makes it quicker and smaller. Its value, verdict, sources and rivals stay the same. */
                 previously?: boolean;
+                /**
+                 * @description Adds to each answer since when this database has given its value, as `since`, or else the cause as `since_unknown`. It cannot be combined with `as_of`.
+                 * @example false
+                 */
+                since?: boolean;
                 /**
                  * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl answer verify-receipt` checks it without a node.
                  * @example true
@@ -9179,6 +9281,8 @@ export interface operations {
                  * @example 100
                  */
                 limit?: number;
+                /** @description Only the decisions whose `valid_until` is this time or earlier: Unix seconds, RFC 3339, or a date or a month, which means its beginning in UTC. */
+                ends_before?: string;
                 /**
                  * @description With after_predicate: lists those after this question.
                  * @example Semaglutide
@@ -9325,6 +9429,8 @@ export interface operations {
                 since?: string;
                 /** @description Only those stored by then. Unix seconds after `@`, RFC 3339, or a date, a month or a year, which means its end in UTC, or the present if that is sooner. */
                 until?: string;
+                /** @description Only the decisions whose `valid_until` is this time or earlier: Unix seconds, RFC 3339, or a date or a month, which means its beginning in UTC. */
+                ends_before?: string;
                 /** @description Only those of this log entry. */
                 log_index?: number;
                 /**
@@ -9936,6 +10042,11 @@ export interface operations {
                  * @example true
                  */
                 strict?: boolean;
+                /**
+                 * @description Adds to each answer since when this database has given its value, as `since`, or else the cause as `since_unknown`. It cannot be combined with `as_of`.
+                 * @example false
+                 */
+                since?: boolean;
                 /**
                  * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
@@ -11087,6 +11198,55 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    checkSchemas: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The schemas. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "schemas": [
+                 *         {
+                 *           "name": "nausea_rate",
+                 *           "type": "number",
+                 *           "unit": "%",
+                 *           "values": "one"
+                 *         }
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["SchemaCheckRequest"];
+            };
+        };
+        responses: {
+            /** @description They change nothing that is stored. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SchemaCheckResponse"];
                 };
             };
         };
@@ -12308,6 +12468,11 @@ export interface operations {
                  * @example skeptic
                  */
                 lens?: string;
+                /**
+                 * @description Adds to each answer since when this database has given its value, as `since`, or else the cause as `since_unknown`. It cannot be combined with `as_of`.
+                 * @example false
+                 */
+                since?: boolean;
                 /**
                  * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
                  * @example Proposed,Approved

@@ -242,6 +242,12 @@ class Health(TypedDict):
     cluster_id: NotRequired[str]
 
 
+class Held(TypedDict):
+    since: NotRequired[int]
+    since_unknown: NotRequired[Literal["age", "horizon", "truncated"]]
+    valid_until: NotRequired[int]
+
+
 class HeldBackup(TypedDict):
     path: str
     gone_at: NotRequired[int]
@@ -323,6 +329,11 @@ class InclusionProof(TypedDict):
     leaf_index: int
     leaf: str
     path: list[Hash]
+
+
+class JobFields(TypedDict):
+    predicate: str
+    fields: list[str]
 
 
 class KeyLink(TypedDict):
@@ -691,6 +702,7 @@ class RestoreRecord(TypedDict):
     log_index: NotRequired[int]
     previous: NotRequired[Hash]
     overrule: NotRequired[bool]
+    by_name: NotRequired[bool]
 
 
 class RestoreRefusal(TypedDict):
@@ -701,6 +713,7 @@ class RestoreRefusal(TypedDict):
 
 class RestoreRequest(TypedDict):
     records: list[RestoreRecord]
+    dry_run: NotRequired[bool]
 
 
 class RestoreResponse(TypedDict):
@@ -709,6 +722,7 @@ class RestoreResponse(TypedDict):
     diverged: NotRequired[list[int]]
     skipped: NotRequired[list[int]]
     overruled: NotRequired[int]
+    held: NotRequired[list[int]]
     refused: list[RestoreRefusal]
     index: int
 
@@ -764,6 +778,17 @@ class RulingContent(TypedDict):
     weakened: NotRequired[bool]
     abandoned: NotRequired[bool]
     regrouped: NotRequired[bool]
+
+
+class SchemaCheckRequest(TypedDict):
+    schemas: list[PredicateContent]
+    strict: NotRequired[bool]
+    except_sources: NotRequired[list[Hash]]
+    except_until: NotRequired[int]
+
+
+class SchemaCheckResponse(TypedDict):
+    index: int
 
 
 class SearchMatch(TypedDict):
@@ -2020,6 +2045,7 @@ class PastDecision(TypedDict):
     value: NotRequired[Object]
     denied: NotRequired[bool]
     also: NotRequired[list[DecidedValueContent]]
+    valid_until: NotRequired[int]
     erased: NotRequired[bool]
     reason: str
     by: NotRequired[str]
@@ -2180,6 +2206,7 @@ class Settled(TypedDict):
     authority: NotRequired[str]
     evidence: NotRequired[list[Hash]]
     at: int
+    valid_until: NotRequired[int]
     log_index: NotRequired[int]
     since: int
 
@@ -2196,6 +2223,7 @@ class SettledQuestion(TypedDict):
     authority: NotRequired[str]
     evidence: NotRequired[list[Hash]]
     at: int
+    valid_until: NotRequired[int]
     log_index: NotRequired[int]
     since: int
 
@@ -2389,6 +2417,9 @@ class Answer(TypedDict):
     values: int
     voices: int
     newest: int
+    since: NotRequired[int]
+    since_unknown: NotRequired[Literal["age", "horizon", "truncated"]]
+    valid_until: NotRequired[int]
     aged: NotRequired[bool]
     settled: NotRequired[Settled]
     findings: NotRequired[list[Finding]]
@@ -2761,6 +2792,7 @@ class ImportRecord(TypedDict):
     value_alias: NotRequired[AliasContent]
     before: NotRequired[PredicateContent]
     changed: NotRequired[bool]
+    job_fields: NotRequired[JobFields]
     log_index: int
 
 
@@ -2857,7 +2889,7 @@ class QuarantineResponse(TypedDict):
 
 
 class ReceiptStatement(TypedDict):
-    version: Literal[1, 2, 3, 4, 5, 6, 7, 8]
+    version: Literal[1, 2, 3, 4, 5, 6, 7, 8, 9]
     cluster_id: str
     subject: str
     predicate: str
@@ -2974,6 +3006,7 @@ class SettlementContent(TypedDict):
     value: NotRequired[Object]
     denied: NotRequired[bool]
     also: NotRequired[list[DecidedValueContent]]
+    valid_until: NotRequired[int | str]
     basis: NotRequired[DecisionBasisContent]
     reason: str
     evidence: NotRequired[list[Hash]]
@@ -2993,6 +3026,9 @@ class TableCell(TypedDict):
         "challenged",
         "expired",
     ]
+    since: NotRequired[int]
+    since_unknown: NotRequired[Literal["age", "horizon", "truncated"]]
+    valid_until: NotRequired[int]
     typed: NotRequired[TypedValue]
     rule: NotRequired[StandingRule]
     via: NotRequired[Via]
@@ -3038,6 +3074,7 @@ class ConditionalSettlementContent(TypedDict):
     value: NotRequired[Object]
     denied: NotRequired[bool]
     also: NotRequired[list[DecidedValueContent]]
+    valid_until: NotRequired[int | str]
     basis: NotRequired[DecisionBasisContent]
     evidence: NotRequired[list[Hash]]
     last_decision: int
@@ -3258,6 +3295,9 @@ class AnswerResponse(TypedDict):
     values: int
     voices: int
     newest: int
+    since: NotRequired[int]
+    since_unknown: NotRequired[Literal["age", "horizon", "truncated"]]
+    valid_until: NotRequired[int]
     aged: NotRequired[bool]
     settled: NotRequired[Settled]
     findings: NotRequired[list[Finding]]
