@@ -30,9 +30,9 @@ func (t *trial) callTool(s statement, tool string, arguments map[string]any) err
 
 // toolClaim has the arguments of a claim, in which a list is a JSON array.
 func (t *trial) toolClaim(s statement) map[string]any {
-	value := fmt.Sprint(s.values[0])
+	var value any = fmt.Sprint(s.values[0])
 	if len(s.values) > 1 {
-		value = t.json(s.values)
+		value = s.values
 	}
 	return map[string]any{"subject": t.rows(s)[0].Subject, "predicate": t.predicate, "value": value, "source": t.source, "time": s.time}
 }

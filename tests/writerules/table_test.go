@@ -62,6 +62,8 @@ var (
 	plainClaim = exempt("a plain claim records what somebody has said, and replaces nothing of others")
 	otherAgent = exempt("an agent's claim is a rival of what other agents have said")
 	corrected  = exempt("a correction says that the newer value was wrong")
+	adds       = exempt("plain claims add to a predicate with many values, until a correction or an update drops one")
+	newText    = exempt("a text that is sent again is a new one, and only the messages of a chat are kept out")
 	copied     = exempt("signed claims are copied as they are")
 
 	invalid      = refused("predicate_invalid")
@@ -129,11 +131,13 @@ var table = []struct {
 	}},
 	{"a shorter list drops a value", shortenList, cells{
 		set: right, batch: right, assert: noList, plain: right, edition: right, job: right, frame: right,
-		memory: right, agent: right, console: right, export: right, backup: right,
+		memory: adds, memoryCorrect: right, memoryText: right, agent: adds, agentCorrect: right, agentRemember: right,
+		console: right, export: right, backup: right,
 	}},
 	{"an erased value does not come back", repeatErasedValue, cells{
 		set: erased, batch: erased, assert: erased, plain: right, edition: right, job: right, frame: right,
-		memory: erased, agent: erased, agentCorrect: noMistake, console: right, export: right, backup: right,
+		memory: erased, memoryText: right, agent: erased, agentCorrect: noMistake, agentRemember: newText,
+		console: right, export: erased, backup: right,
 	}},
 	{"an erased value does not stay", eraseAtItsOrigin, cells{
 		set: right, batch: right, assert: right, plain: right, edition: right, job: right, frame: right,
