@@ -145,6 +145,13 @@ func citationsIn(response any) (c citations) {
 		for i := range body.Claims {
 			c.add(body.Claims[i].Replaces...)
 		}
+		c.add(body.Outdated...)
+	case *v1.SignerCheckResponse:
+		if body.LostKey != nil {
+			for _, old := range body.LostKey.Claims {
+				c.add(old.Hash)
+			}
+		}
 	}
 	return c
 }

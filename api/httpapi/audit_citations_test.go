@@ -26,7 +26,7 @@ func responsesOfReads() []any {
 		v1.ImportsResponse{}, v1.KeyChangeResponse{}, v1.KeyResponse{}, v1.KeysResponse{}, v1.LayeredResponse{},
 		v1.LensesResponse{}, v1.LiftResponse{}, v1.LintResponse{}, v1.NodeKeysResponse{}, v1.PredicatesResponse{},
 		v1.PrepareBatchResponse{}, v1.PrepareResponse{}, v1.QuarantineResponse{}, v1.QueryResponse{}, v1.RecurringResponse{},
-		v1.RestoreResponse{}, v1.SearchResponse{}, v1.SettingsResponse{}, v1.SignOutResponse{}, v1.SigningKeysResponse{},
+		v1.RestoreResponse{}, v1.SchemaCheckResponse{}, v1.SignerCheckResponse{}, v1.SearchResponse{}, v1.SettingsResponse{}, v1.SignOutResponse{}, v1.SigningKeysResponse{},
 		v1.SkepticResponse{}, v1.SourceResponse{}, v1.SourcesResponse{}, v1.SpellingsResponse{}, v1.StageResponse{},
 		v1.SubjectsResponse{}, v1.TextResponse{}, v1.TraceResponse{}, v1.TrustResponse{}, v1.VerdictsResponse{},
 	}
@@ -42,7 +42,7 @@ func notCited() []string {
 	const references = `ParentHash DerivedFrom Vote.AssertionHash Supersession.Superseded Supersession.By QuarantineReview.Claim ForgetRecord.Superseded
 		ImportStep.Hashes Basis Settlement.Evidence Event.Erasure Event.Tombstone Voids TraceResponse.Edges`
 	// These repeat what another field of their response has.
-	const repeated = `Receipt.Evidence TraceResponse.Root TraceNode.Assertion`
+	const repeated = `Receipt.Evidence TraceResponse.Root TraceNode.Assertion ForgetResponse.OtherFacts`
 	return strings.Fields(noClaims + " " + references + " " + repeated)
 }
 

@@ -283,6 +283,7 @@ func TestAnImportAddsOnlyItsLastDecisionToAnotherHistory(t *testing.T) {
 	} {
 		origin, copied := waryNode(t, true), waryNode(t, true)
 		copied.record(new(settlingOn("Kiln", 7, "own")))
+		origin.store.Clock = copied.store.Clock + 1 // a newer decision of the copy would stay
 		for reason := range strings.SplitSeq(test.history, ",") {
 			if reason == "claim" {
 				origin.record(signed(claim(func(a *assertion.Assertion) { a.Subject, a.Object = "Kiln", assertion.Number(2) }), "ben"))
