@@ -20,7 +20,7 @@ var (
 
 // beforeTheTime is what a command needs to get as far as reading its times. HASH stands for a full hash.
 var beforeTheTime = map[string]string{
-	"ask": "Nuptse height", "assert": "Clock time 1 --source clock", "import": "lakes.csv --source clock --subject-column lake --value-columns depth --dry-run",
+	"settle": "Clock time 1 --reason r --force", "ask": "Nuptse height", "assert": "Clock time 1 --source clock", "import": "lakes.csv --source clock --subject-column lake --value-columns depth --dry-run",
 	"claim watch": "--timeout 20ms", "claim supersede": "HASH --reason r", "claim vote": "HASH", "claim epoch": "era",
 	"claim prepare": "Clock time 1 --source clock", "claim erase": "--texts --dry-run", "claim trace": "HASH", "claim show": "HASH",
 	"answer find": "height", "answer follow": "Nuptse country", "answer diff": "--from 2001", "answer constraints": "Nuptse",
@@ -45,8 +45,11 @@ func checkTimeFlags(t *testing.T) {
 			}
 			forms := []string{time.Now().UTC().Format("2006"), "2020-12", "3 days ago"}
 			switch {
-			case flag.Name == "expires-in":
-				forms = []string{"2099", "2099-12", "in 3 days", "30d"}
+			case flag.Name == "expires-in" || path == "settle":
+				forms = []string{"2099", "2099-12", "in 3 days"}
+				if path != "settle" {
+					forms = append(forms, "30d")
+				}
 			case path == "backup export": // whose numbers are log indexes
 				forms = forms[1:]
 			case flag.Name == "older-than":

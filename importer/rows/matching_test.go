@@ -355,7 +355,7 @@ func renumbered(s *site) {
 		s.Errorf("the load gives %v", err)
 	}
 	s.hasKeys(keys)
-	s.options.Renumbered = true
+	s.options.AllowRemovals = true
 	s.load()
 	s.hasRows("1|3", "2|2", "3|1", "4|", "5|", "6|", "|4", "|5", "|6")
 }

@@ -58,7 +58,7 @@ The subject may be the label of a row of matched records. If several rows have i
 				if err := shell.Required(proofFile == "" && !q.Receipt, "--proof and --receipt are for one question: stemectl ask SUBJECT PREDICATE"); err != nil {
 					return err
 				}
-				if err := shell.Required(!since, "--since needs a predicate here; for all of a subject, use stemectl table --since --subject SUBJECT"); err != nil {
+				if err := shell.Required(!since, "--show-since needs a predicate here; for all of a subject, use stemectl table --show-since --subject SUBJECT"); err != nil {
 					return err
 				}
 				return askAbout(a, cmd, q)
@@ -117,7 +117,7 @@ The subject may be the label of a row of matched records. If several rows have i
 	shell.AddCursor(cmd, &f.Cursor)
 	cmd.Flags().StringVar(&f.Lens, "lens", "", shell.LensUsage)
 	cmd.Flags().StringVar(&proofFile, "proof", "", "also write a proof of the answer to this HTML file, for people to read and print (see stemectl answer verify-receipt)")
-	cmd.Flags().BoolVar(&since, "since", false, "also say since when the answer has had its value")
+	cmd.Flags().BoolVar(&since, "show-since", false, "also say since when the answer has had its value")
 	return cli.FlagArguments(cmd, "subject", "predicate")
 }
 

@@ -31,7 +31,7 @@ With a leading !, as in !price, it keeps the subjects that fail it, and needs
 another condition beside it. Put conditions in single quotes for the shell.
 
 In a condition, --show and --sort, advisory.severity is the severity of the subject
-that advisory refers to, if that predicate has the type entity.`,
+that advisory refers to, if that predicate was given --type entity.`,
 		Example: `  stemectl answer find 'nausea_rate<20' --sort nausea_rate --lens authority
   stemectl answer find drug_class:GLP1ReceptorAgonist --show nausea_rate
   stemectl answer find 'drug_class=[SSRI, SNRI]' '!boxed_warning'`,
@@ -63,7 +63,7 @@ that advisory refers to, if that predicate has the type entity.`,
 	cmd.Flags().StringArrayVar(&q.Where, "where", nil, "a condition, like an argument; may be repeated")
 	cmd.Flags().StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
 	cmd.Flags().StringArrayVar(&q.Show, "show", nil, "another predicate to show; may be repeated")
-	cmd.Flags().BoolVar(&since, "since", false, "also say since when each answer has had its value")
+	cmd.Flags().BoolVar(&since, "show-since", false, "also say since when each answer has had its value")
 	return cmd
 }
 

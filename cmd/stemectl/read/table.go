@@ -75,7 +75,7 @@ keeps a cell that does not fit that, and the others fail. Any format fails if an
 	flags.BoolVar(&layout.Verdicts, "verdicts", false, "add a column PREDICATE.verdict for each predicate")
 	flags.BoolVar(&layout.Sources, "sources", false, "add a column PREDICATE.sources for each predicate")
 	flags.BoolVar(&layout.Rules, "rules", false, "add a column PREDICATE.rule, which names the standing rule that chose the value")
-	flags.BoolVar(&layout.Since, "since", false, "add columns that say since when each cell has had its value, and when its period ends")
+	flags.BoolVar(&layout.Since, "show-since", false, "add columns that say since when each cell has had its value, and when its period ends")
 	flags.StringVar(&out.Format, "format", "", "csv, ndjson, parquet, sql (for SQLite) or xlsx (default: by the file's extension, else csv)")
 	flags.BoolVar(&q.IDs, "ids", false, "add a column SOURCE.id for each source whose records a job has matched")
 	flags.Lookup("strict").Usage = "fail in any format if a cell does not fit its predicate's type; with --strict=false, a file is written even if it loses values, and " + lenientUsage
