@@ -42,7 +42,7 @@ var (
 	budgetParam    = param{name: "max_tokens", kind: integerKind, description: "Default 400, e.g. 1500"}
 	agentParam     = param{name: "agent", description: "Name or id, e.g. me"}
 	asOfParam      = param{name: "as_of", description: "Holds then, e.g. 2026-01-31"}
-	heldSinceParam = param{name: "since", kind: booleanKind, description: "Say since when, e.g. true"}
+	heldSinceParam = param{name: "since", kind: booleanKind}
 	knownAtParam   = param{name: "known_at", description: "Stored by then, e.g. 2026-01-31"}
 )
 

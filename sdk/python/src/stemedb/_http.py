@@ -137,7 +137,8 @@ def _query_string(path: str, parameters: Mapping[str, object]) -> str:
 def _time_text(name: str, value: object) -> str:
     """Seconds get an @, without which a node takes 2024 for a year."""
     text = _parameter_text(name, value)
-    return f"@{text}" if isinstance(value, datetime | numbers.Integral) else text
+    is_seconds = isinstance(value, datetime | numbers.Integral) and not isinstance(value, bool)
+    return f"@{text}" if is_seconds else text
 
 
 def _parameter_text(name: str, value: object) -> str:
