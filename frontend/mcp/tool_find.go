@@ -20,7 +20,7 @@ func findTool() tool {
 			param{name: "sort", description: "Highest first, e.g. -price"},
 			param{name: "by", description: "Count by, e.g. class"},
 			param{name: "show", kind: listKind}, prefixParam.unlisted(), param{name: "lens"}, param{name: "as_of"}, param{name: "known_at"},
-			heldSinceParam, agentParam.unlisted(), param{name: "strict", kind: booleanKind}.unlisted(),
+			heldSinceParam, agentParam.unlisted(), param{name: "strict", kind: booleanKind},
 		),
 		run: (*call).find,
 	}
