@@ -66,7 +66,10 @@ async function checkStatement({ statement, evidence, node_key, signature }: Rece
   check(trusted.includes(node_key), `${node_key} is not a key of the cluster's nodes`);
   await verifySignature(node_key, hexToBytes(digest(STATEMENT_CONTEXT, statement)), signature);
   check(digest(EVIDENCE_CONTEXT, evidence) === statement.evidence_hash, "the evidence is not what the statement names");
-  check(statement.at < (statement.settled?.valid_until ?? Infinity), "its decision has ended by the time of the answer");
+  check(
+    statement.at < (statement.settled?.valid_until ?? Infinity),
+    "its decision has ended by the time of the answer",
+  );
   for (const scores of ["trust", "truth"] as const) {
     const named = /[^0]/.test(statement[`${scores}_hash`] ?? "");
     check(named === Boolean(evidence[scores]), `only one of statement and evidence has ${scores} scores`);
