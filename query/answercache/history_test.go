@@ -329,6 +329,12 @@ func (c *comparison) runRare(t *testing.T) {
 		func(x *historytest.Index, _ func()) { x.Write(rent("t/ship", 1)) },
 		func(x *historytest.Index, _ func()) { x.Write(rent("t/ship", 2)) }, // at the same log index
 		func(x *historytest.Index, compare func()) {
+			held := rent("t/ship", 2)
+			x.Write(rent("t/ship", 1), &assertion.Admitted{Entry: held, Admission: assertion.Admission{Quarantine: true, Findings: []assertion.Finding{{Code: "pattern"}}}})
+			compare()
+			x.Write(&assertion.QuarantineReview{Claim: held.ContentHash(), Approved: true, Reviewer: "admin", Reason: "harmless"})
+		},
+		func(x *historytest.Index, compare func()) {
 			x.Write(rent("t/ship", 1), &assertion.Alias{Name: "boat", Canonical: "t/ship"})
 			compare()
 			x.Write(rent("boat", 2))
