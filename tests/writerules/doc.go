@@ -12,5 +12,5 @@
 // A plain `go test` runs the columns that need only Go. With -python it runs the others, a DataFrame and the
 // memory, as `make test-sdk-writers` does. To run one cell, name its rule and its way:
 //
-//	go test ./tests/writerules -run 'TestEveryRule/a_shorter_list/job'
+//	go test ./tests/writerules -run 'TestEveryRuleHoldsOnEveryWayToWrite/a_shorter_list/job'
 package writerules
