@@ -3,6 +3,7 @@ package writers
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -12,6 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -96,7 +98,7 @@ func newHistory(ctx context.Context, number int, db *client.Client, p *proxy, dr
 
 func (h *history) run(m model) error {
 	for range stepsPerHistory {
-		if err := m.step(pick(h, h.sources...)); err != nil {
+		if err := m.step(pick(h, h.sources...)); err != nil && !errors.Is(err, errNoPlace) {
 			return err
 		}
 
@@ -136,6 +138,10 @@ func (h *history) compare() error {
 	return nil
 }
 
+// errNoPlace is the refusal of a correction that cannot keep its place among the claims of one second. The clocks decide
+// which claims share a second, so no model can predict it. The source must then say what it said before.
+var errNoPlace = errors.New("the correction has no place in its second")
+
 // do has one of the pair make a call. Now and then its first response is lost.
 func (h *history) do(c call) ([]result, error) {
 	if h.oneIn(12) && h.proxy.next.Load() == nil {
@@ -153,6 +159,10 @@ func (h *history) do(c call) ([]result, error) {
 	rows, _ := json.Marshal(c.Rows)
 	h.trace = append(h.trace, fmt.Sprintf("%s: %s for %s %s: %q", d.name, c.Do, c.Source, rows, got.Results))
 	h.requests = append(h.requests, h.proxy.last.Load())
+	if c.Do == "correct" && got.Code == assertion.CodeInvalidField && strings.Contains(got.Message, "which has the same second") {
+		h.trace = append(h.trace, got.Message)
+		return nil, errNoPlace
+	}
 	if got.Code != "" {
 		return nil, fmt.Errorf("the call failed: %s", got.Message)
 	}
