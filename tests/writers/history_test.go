@@ -36,6 +36,30 @@ func TestAPlainWriteCountsOrSaysWhyNot(t *testing.T) {
 	runHistories(t, *histories/2, func(h *history) model { return &plainModel{history: h, last: map[string]plainClaim{}} })
 }
 
+func TestEverySDKReportsACorrectionThatHasNoPlace(t *testing.T) {
+	db, drivers := startNode(t), startDrivers(t)
+	p := startProxy(t, db)
+	for number, d := range drivers {
+		h := newHistory(t.Context(), number, db, p, []driver{d})
+		h.predicate = "tags"
+		m := &writerModel{history: h, stated: map[string][]*statement{}}
+
+		const second = 1_700_000_000
+		past := h.row("red", second)
+		past.ValidFrom, past.ValidUntil = longAgo, ago
+		for _, r := range []row{h.row("green", second), h.row("blue", second), past} {
+			must(t, m.set("set", "shop", r))
+		}
+
+		_, err := h.do(call{Do: "correct", Source: "shop", Rows: []row{h.row("yellow", 0)}, Hashes: m.top("shop").hashes})
+		if !errors.Is(err, errNoPlace) {
+			t.Errorf("%s\nthe correction gives %v, want a refusal", strings.Join(h.trace, "\n"), err)
+		}
+		h.want["shop"] = []string{"blue"}
+		must(t, h.compare())
+	}
+}
+
 // model makes a random call for a source, and says in history.want what the source must say afterwards.
 type model interface {
 	step(source string) error
