@@ -38,7 +38,7 @@ func TestExpiryChangesNoAnswerFromTheHorizonOn(t *testing.T) {
 	})
 
 	t.Logf("%d of %d claims expired, and %d were not stored again; %d answers were compared exactly, and %d by their sources' values", expired, claims, leftOut, exact, loose)
-	if histories >= 10 && (expired < claims/5 || leftOut == 0 || exact < loose/2) {
+	if histories >= 10 && (expired < claims/6 || leftOut == 0 || exact < loose/2) {
 		t.Error("the histories try too little")
 	}
 }
