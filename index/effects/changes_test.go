@@ -78,6 +78,7 @@ func TestWhatEachExampleChanges(t *testing.T) {
 		"a reinstated source":                    "the lease",
 		"a decision":                             "team/loft rent",
 		"a decision without claims":              "team/garret size",
+		"a decision with an end":                 "team/garret size",
 		"a reopening":                            "team/loft rent",
 		"an alias":                               "team/attic=team/loft, team/loft=team/attic",
 		"an alias of an alias":                   "team/garret=team/attic=team/loft, team/attic=team/loft=team/garret",
