@@ -101,7 +101,7 @@ test("a name with a new key is warned once, and correct says that it replaced no
   t.after(() => Promise.all(memories.map((memory) => memory.close())));
   const notes = [];
   for (const [i, memory] of memories.entries())
-    notes.push(String((await memory.correct("Gate", "code", i, i ? "plan" : "sign")).notes));
+    notes.push(String((await memory.correct("Gate", i ? "width" : "code", i, i ? "plan" : "sign")).notes));
   assert.match(notes[1] ?? "", /replaced nothing/);
   assert.match(String(warned.mock.calls[0]?.arguments[0]), /"porter" under another signing key.*signing-keys succeed/);
   assert.doesNotMatch(notes[2] ?? "", /replaced nothing|new key/);
