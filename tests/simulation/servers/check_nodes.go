@@ -3,6 +3,7 @@ package servers
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"regexp"
 	"strings"
 	"time"
@@ -14,17 +15,20 @@ import (
 // background jobs may write, or an election may come.
 const settlingTime = 5 * time.Second
 
-var comparedPaths = strings.Fields(`
+// tallTrees is rightly refused if the users have left heights with and without a unit, and no schema that gives one.
+const tallTrees = "/v1/find?where=height>10"
+
+var comparedPaths = strings.Fields(tallTrees + `
 	/v1/query?limit=1000 /v1/table?with=answers /v1/feed?limit=1000 /v1/log/checkpoint
 	/v1/conflicts /v1/conflicts?source=atlas /v1/conflicts?outvoted=true /v1/conflicts/recurring /v1/verdicts
 	/v1/directory /v1/subjects /v1/predicates /v1/decisions /v1/sources /v1/source-report /v1/imports /v1/lint
 	/v1/answer?subject=Birch&predicate=hue /v1/answer?subject=Alder&predicate=height
-	/v1/find?where=height>10 /v1/find?where=colour=red /v1/find?where=near=Birch
+	/v1/find?where=colour=red /v1/find?where=near=Birch
 	/v1/search?limit=100&q=red /v1/search?limit=100&q=Birch /v1/search?limit=100&q=hue
 	/v1/search?limit=100&q=timber+gazette /v1/search?limit=100&status=Contested /v1/search?limit=100&status=Settled`)
 
 // nodeFields describe the node that answers, or hold its signature.
-var nodeFields = regexp.MustCompile(`"(node|node_id|node_key|verifier_key|key|signature|search_index|note)":("[^"]*"|\d+)`)
+var nodeFields = regexp.MustCompile(`"(node|node_id|node_key|verifier_key|key|signature|search_index|note|request_id)":("[^"]*"|\d+)`)
 
 // checkNodesAgree compares all nodes with one that has rebuilt its derived files.
 func (s *simulation) checkNodesAgree(rebuilt *machine) {
@@ -38,13 +42,13 @@ func (s *simulation) checkNodesAgree(rebuilt *machine) {
 }
 
 func (s *simulation) compare(rebuilt *machine, path string) error {
-	want, err := s.get(rebuilt, path)
+	want, err := s.getCompared(rebuilt, path)
 	if err != nil {
 		return err
 	}
 
 	for _, m := range s.without(rebuilt) {
-		got, err := s.get(m, path)
+		got, err := s.getCompared(m, path)
 		if err != nil {
 			return err
 		}
@@ -53,6 +57,19 @@ func (s *simulation) compare(rebuilt *machine, path string) error {
 		}
 	}
 	return nil
+}
+
+// getCompared returns a response that must be the same on all nodes, which a refusal of tallTrees must be too.
+func (s *simulation) getCompared(m *machine, path string) (string, error) {
+	if path != tallTrees {
+		return s.get(m, path)
+	}
+
+	status, body, err := s.request(m, rootSecret, path)
+	if err == nil && status != http.StatusOK && !strings.Contains(body, "cannot be tested on") {
+		err = fmt.Errorf("%s answers %s with %d: %s", m.Name(), path, status, body)
+	}
+	return body, err
 }
 
 // compareVerdicts compares the counts of the dispute list with the table, which finds a mistake that all nodes share.
