@@ -102,7 +102,7 @@ func (v *View) DescriptionsListing(name string) ([]*assertion.Recorded[*assertio
 
 // descriptionsListing is DescriptionsListing without the description of one predicate.
 func (v *View) descriptionsListing(name, except string) ([]*recordedPredicate, error) {
-	candidates, err := v.everListing(name)
+	candidates, err := v.appendEverListing([]string{name}, name)
 	if err != nil {
 		return nil, err
 	}
@@ -125,9 +125,9 @@ func (v *View) descriptionsListing(name, except string) ([]*recordedPredicate, e
 	return listing, nil
 }
 
-// everListing returns a name, and the predicates that have ever had it as an alias.
-func (v *View) everListing(name string) ([]string, error) {
-	predicates := []string{name}
+// appendEverListing appends the predicates that have ever had a name as an alias. Every write asks for them, and
+// usually there are none, so the caller's slice saves an allocation.
+func (v *View) appendEverListing(predicates []string, name string) ([]string, error) {
 	prefix := lookup(aboutOtherName, []byte(name), zero)
 	if v.certainlyLacks(prefix) {
 		return predicates, nil
@@ -142,7 +142,7 @@ func (v *View) everListing(name string) ([]string, error) {
 
 // SchemaHistory returns all versions of the schemas that have ever listed a name, oldest first.
 func (v *View) SchemaHistory(name string) (history []assertion.Recorded[*assertion.Schema], _ error) {
-	predicates, err := v.everListing(name)
+	predicates, err := v.appendEverListing([]string{name}, name)
 	if err != nil {
 		return nil, err
 	}

@@ -6,11 +6,11 @@ func budgets() []Budget {
 	return []Budget{
 		// httpapi: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
-		{"POST /v1/assert", Allocations, 77},
+		{"POST /v1/assert", Allocations, 74},
 		{"POST /v1/assert", Bytes, 6997},
 		{"what a key without limits adds to a write", Allocations, 1}, // as in version 0.7
 		{"what a key with sources adds to a write", Allocations, 12},
-		{"what a key with max_class adds to a write", Allocations, 13},
+		{"what a key with max_class adds to a write", Allocations, 12},
 		{"a claim of POST /v1/assert/batch of 100", Allocations, 29.9},
 		{"a claim of POST /v1/assert/batch of 100", Bytes, 5404},
 		{"GET /v1/assertions/{hash}", Allocations, 65},
