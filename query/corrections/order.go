@@ -11,6 +11,10 @@ import (
 // The claims of one second are in the order of the log, so a correction comes after all of them. If "received", "sortde"
 // and "loaded" were stated in one second, the correction of "loaded" keeps its date, and that of "received" is dated a
 // second earlier. No date puts "sorted" between the two.
+//
+// An answer as of a day, a month or a year is that of its last second. So a correction is never moved back from midnight.
+
+const secondsPerDay = 24 * 60 * 60
 
 // keepOrder dates a planned claim a second earlier if it then stands where an old one of its date stood, and otherwise
 // would not. It fails if neither date will do.
@@ -29,7 +33,7 @@ func (p *planner) keepOrder(planned *v1.PlannedClaim, old *assertion.Claim) erro
 		return err
 	}
 
-	if !p.isDated() && old.Timestamp > 1 {
+	if !p.isDated() && old.Timestamp > 1 && old.Timestamp%secondsPerDay != 0 {
 		stored.Timestamp--
 		if still, err := p.reordered(stored, old); still == nil || err != nil {
 			planned.Timestamp--
@@ -43,7 +47,7 @@ func (p *planner) keepOrder(planned *v1.PlannedClaim, old *assertion.Claim) erro
 
 // reordered returns a staying claim that the lens would rank otherwise against a correction than if that had been
 // stored in the place of the old claim. It returns nil if there is none.
-func (p *planner) reordered(correction, old *assertion.Claim) (found *assertion.Claim, _ error) {
+func (p *planner) reordered(correction, old *assertion.Claim) (*assertion.Claim, error) {
 	for _, c := range p.staying {
 		if c.Timestamp+1 < old.Timestamp || c.Timestamp > old.Timestamp+1 {
 			continue
@@ -67,7 +71,7 @@ func (p *planner) reordered(correction, old *assertion.Claim) (found *assertion.
 			return c, nil
 		}
 	}
-	return found, nil
+	return nil, nil
 }
 
 // firstVersion returns the claim whose place a claim has taken, through any number of corrections, or else that claim.

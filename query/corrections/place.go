@@ -190,9 +190,13 @@ func (p *planner) joinList(planned *v1.PlannedClaim, old *assertion.Claim) {
 	case joins && old.SourceHash == planned.SourceHash:
 		planned.Marks[assertion.MetaList] = old.List()
 
-		// A list whose values are corrected one by one stays complete. At another date, the mark would replace its rest.
-		wasLastComplete := old.Complete() && !slices.ContainsFunc(rest, func(c *assertion.Claim) bool { return c.Complete() })
-		if wasLastComplete && !p.Update && !p.isDated() {
+		// A complete list stays so, whichever of its values is retracted later. At another date, the mark would replace
+		// its rest. It would also replace what was added later in that second, so then only the last value gets it.
+		wasLastComplete := !slices.ContainsFunc(rest, func(c *assertion.Claim) bool { return c.Complete() })
+		passesOthers := slices.ContainsFunc(p.staying, func(c *assertion.Claim) bool {
+			return c.SourceHash == old.SourceHash && c.Timestamp == old.Timestamp && !hasClaim(rest, c.Hash) && assertion.NewerClaim(c, old)
+		})
+		if old.Complete() && (wasLastComplete || !passesOthers) && !p.Update && !p.isDated() {
 			planned.Marks[assertion.MetaComplete] = true
 		}
 	case joins:

@@ -40,9 +40,13 @@ type twins struct {
 	*rand.Rand
 	name, predicate string
 	lines           []*line
-	// timed says that some claims have periods. A corrected one ends where the next of its second began, so it is a
-	// previous value in another way than its twin, and stays ended if the next one is retracted.
+	// timed says that some claims have periods.
 	timed bool
+	// early has the seconds into which a correction was moved back, where it counts before its twin.
+	early map[uint64]bool
+	// cut says that a corrected period was ended where the next of its second began. It is then a previous value
+	// in another way than its twin, and stays ended if the next one is retracted.
+	cut bool
 }
 
 func (w *twins) pick(from ...string) string { return from[w.IntN(len(from))] }
@@ -129,6 +133,11 @@ func (w *twins) correct(l *line, wrong assertion.Hash) (assertion.Hash, bool) {
 	if err != nil {
 		w.Fatal(err)
 	}
+	if claim.Timestamp < l.date {
+		w.early[claim.Timestamp] = true
+	}
+	w.cut = w.cut || plan.Claims[0].Marks[assertion.MetaValidUntil] != l.marks[assertion.MetaValidUntil]
+
 	right := w.store(claim)
 	for _, old := range plan.Withdrawn {
 		w.withdraw(old.Hash, &right, claim.Timestamp)
@@ -155,21 +164,28 @@ func (w *twins) answer(subject string, asOf uint64) string {
 	if answer.Verdict == v1.VerdictTied { // any of them may come first
 		return fmt.Sprint(answer.Verdict, texts(slices.Concat(answer.Shown, answer.Against)))
 	}
-	if w.timed {
+	if w.cut {
 		answer.Previously = nil
 	}
 	return fmt.Sprint(answer.Verdict, texts(answer.Shown), texts(answer.Against), texts(answer.Previously))
 }
 
 func (w *twins) compare(when string) bool {
-	for d := range uint64(days + 2) {
-		asOf := min(d, 1) * (firstDay + d*day - day/2)
+	moments := []uint64{0}
+	for d := range uint64(days + 1) {
+		moments = append(moments, firstDay+d*day-1, firstDay+d*day)
+	}
+
+	for _, asOf := range moments {
+		if w.early[asOf] {
+			continue
+		}
 		if got, want := w.answer(w.name, asOf), w.answer(w.name+" twin", asOf); got != want {
 			var history strings.Builder
 			for _, l := range w.lines {
-				fmt.Fprintf(&history, "\nday %d: %+v", 1+(l.date-firstDay)/day, *l)
+				fmt.Fprintf(&history, "\n%+v", *l)
 			}
-			w.Errorf("%s, %s, %s, on day %d (0 is now): %s, but its twin has %s%s", w.name, w.predicate, when, d, got, want, &history)
+			w.Errorf("%s, %s, %s, as of %d (0 is now): %s, but its twin has %s%s", w.name, w.predicate, when, asOf, got, want, &history)
 			return false
 		}
 	}
@@ -206,7 +222,7 @@ func (w *twins) play() (made, refused int) {
 	}
 
 	// A retraction shows the order of what lies below.
-	if w.compare("after the corrections") && !w.timed {
+	if w.compare("after the corrections") && !w.cut {
 		i := w.IntN(len(w.lines))
 		w.withdraw(own[i], nil, w.Store.Clock)
 		for j := range twin {
@@ -225,7 +241,7 @@ func TestACorrectedHistoryEqualsOneThatWasRightFromTheStart(t *testing.T) {
 
 	allMade, allRefused := 0, 0
 	for seed := range uint64(400) {
-		w := twins{Fixture: f, Rand: rand.New(rand.NewPCG(seed, 0)), name: fmt.Sprint("yard ", seed)}
+		w := twins{Fixture: f, Rand: rand.New(rand.NewPCG(seed, 0)), name: fmt.Sprint("yard ", seed), early: map[uint64]bool{}}
 		w.predicate = w.pick("oldest", "trees", "tallest")
 		w.timed = seed%4 == 0 && w.predicate != "tallest"
 		made, refused := w.play()
@@ -282,10 +298,22 @@ func TestACorrectionKeepsItsPlaceWithinASecondOrIsRefused(t *testing.T) {
 	}
 }
 
+func TestACorrectionIsNotMovedIntoTheDayBefore(t *testing.T) {
+	const midnight = firstDay / day * day
+	w := twins{Fixture: querytest.Empty(t), name: "yard", predicate: "oldest", early: map[uint64]bool{}}
+	first := &line{source: "lease", value: "elm", typo: "eml", date: midnight}
+	wrong := w.store(w.claim(w.name, first, first.typo))
+	w.store(w.claim(w.name, first, "oak"))
+
+	if _, done := w.correct(first, wrong); done {
+		t.Errorf("it is corrected, and the day before has %s", w.answer(w.name, midnight-1))
+	}
+}
+
 func TestAValueAndItsDenialKeepTheirOrderWhenBothAreCorrected(t *testing.T) {
 	f := querytest.Empty(t)
 	for i, order := range [][]int{{0, 1}, {1, 0}} {
-		w := twins{Fixture: f, name: fmt.Sprint("yard ", i), predicate: "oldest", lines: []*line{
+		w := twins{Fixture: f, name: fmt.Sprint("yard ", i), predicate: "oldest", early: map[uint64]bool{}, lines: []*line{
 			{source: "lease", value: "elm", typo: "eml", date: firstDay},
 			{source: "lease", value: "elm", typo: "lem", date: firstDay, marks: map[string]any{assertion.MetaDenies: true}},
 		}}
