@@ -74,6 +74,8 @@ type storedClaim struct {
 	replaced bool
 	// complete marks a claim that replaces all earlier ones, and wasSet one of those that a writer has set.
 	complete, wasSet bool
+	// unsets marks a claim that ends the earlier values, and gives none.
+	unsets bool
 }
 
 // cell has the claims of the file in its order, and those of the cluster newest first.
@@ -123,7 +125,7 @@ func (c *cell) compare(rules valueRules, dated bool, date uint64) cellChange {
 	if rules.dates {
 		c.equateDates(rules.dateOrder)
 	}
-	change := cellChange{before: c.stored}
+	change := cellChange{before: c.sinceUnset()}
 	if len(c.stored) == 0 && len(c.file) > 0 {
 		change.kind, change.counting = Added, c.file
 	} else {
@@ -139,9 +141,12 @@ func (c *cell) compare(rules valueRules, dated bool, date uint64) cellChange {
 	}
 	change.after = change.counting
 	if !rules.many && !dated {
-		change.after, change.before = lastValue(change.counting), newestValue(c.stored)
+		change.after, change.before = lastValue(change.counting), newestValue(change.before)
 	}
 	switch {
+	case c.isUnset() && len(c.file) == 0:
+	case c.isUnset():
+		change.kind = Added
 	case len(c.file) == 0:
 		change.kind = Removed
 	case len(c.stored) > 0 && change.differs(dated):
@@ -149,6 +154,17 @@ func (c *cell) compare(rules valueRules, dated bool, date uint64) cellChange {
 	}
 	return change
 }
+
+// sinceUnset returns the stored claims that came after the last unset, or all if there is none.
+func (c *cell) sinceUnset() []storedClaim {
+	if last := slices.IndexFunc(c.stored, func(h storedClaim) bool { return h.unsets }); last >= 0 {
+		return c.stored[:last]
+	}
+	return c.stored
+}
+
+// isUnset reports whether the source has stored claims, but no longer gives a value.
+func (c *cell) isUnset() bool { return len(c.stored) > 0 && c.stored[0].unsets }
 
 func (c *cell) byDate() map[uint64]*cell {
 	parts := map[uint64]*cell{}

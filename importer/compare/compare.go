@@ -296,8 +296,10 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 	s, both, report := part.source, part.cells[key], &c.result.Report
 	s.cells++
 	if len(both.stored) > 0 {
-		s.storedCells++
 		report.First = false
+	}
+	if len(both.sinceUnset()) > 0 {
+		s.storedCells++
 	}
 	if s.Latest != nil && both.lastLogIndex > s.Latest.LogIndex { // a claim was stored since, and belongs to no edition yet
 		s.NeedsEdition = true
@@ -334,6 +336,9 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 		s.noteSetValues(key, &change, rules)
 	}
 	c.addClaims(s, key, &change)
+	if both.isUnset() && len(both.file) == 0 { // it has no value before or after
+		return
+	}
 	c.count(s, key, &change)
 	c.columns.add(key.predicate, &change)
 	if change.kind == Removed {

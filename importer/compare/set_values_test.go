@@ -2,6 +2,7 @@ package compare
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -86,4 +87,33 @@ func TestATakeOverReplacesAnyKeysValuesInTheCellsOfItsFile(t *testing.T) {
 
 	c.edition(rows("a,1 b,y", 300), takingOver)
 	c.expect("a=1@100 b=y@300 c=z@7")
+}
+
+func TestAnEditionTakesAnUnsetCellForAnEmptyOne(t *testing.T) {
+	for _, schema := range []assertion.Schema{{Values: assertion.ValuesOne}, {Values: assertion.ValuesMany}, {Values: assertion.ValuesOne, Changes: true}} {
+		for _, test := range []struct{ stored, file, counts, before string }{
+			{"x! -", "", "editions=1 unchanged=1", ""},
+			{"x! -", "b,y", "editions=1 added=1 unchanged=1", ""},
+			{"x! - z", "b,y", "editions=1 changed=1 unchanged=1", "z"},
+		} {
+			c := newCluster(t)
+			c.descriptions["v"] = &schema
+			c.edition(rows("a,1", 100))
+			c.write(test.stored, ownKey)
+
+			got := c.edition(rows("a,1 "+test.file, 300))
+			expectCounts(t, got, test.counts)
+			for _, change := range got.Report.Changes {
+				if change.Before != test.before {
+					t.Errorf("%+v: the report has %+v", test, change)
+				}
+			}
+			for _, column := range got.Report.Columns {
+				if test.before == "" && column.Changed+column.Removed > 0 {
+					t.Errorf("%+v: the report has %+v", test, column)
+				}
+			}
+			expectCounts(t, c.compare(rows("a,1 "+test.file, 300)), fmt.Sprint("unchanged=", 1+strings.Count(test.file, ",")))
+		}
+	}
 }

@@ -190,7 +190,7 @@ func (part *chunk) add(kind byte, record []byte, dated bool) error {
 		hash: hash, timestamp: claim.Timestamp, value: claim.Object, list: claim.List(),
 		takenOver: kind == takenOverRecord || kind == fullRecord || kind == rivalRecord, shared: kind == sharedRecord,
 		full:     kind == fullRecord,
-		replaced: claim.Timestamp < both.lastSet, complete: claim.Complete(), wasSet: mapping.WasSet(claim),
+		replaced: claim.Timestamp < both.lastSet, complete: claim.Complete(), wasSet: mapping.WasSet(claim), unsets: claim.Unsets(),
 	}
 	// The complete list of a plain import can stand for the same list of an edition. It cannot if the edition has to sign
 	// that very claim, or if the lists of several dates must all count.
