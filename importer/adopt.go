@@ -45,11 +45,17 @@ type adopter struct {
 	amounts map[sourceColumn]*statedAmounts
 	// incomplete has the results of incompleteClaims, for the columns with lists.
 	incomplete map[sourceColumn]map[assertion.Hash]bool
+	// subjects has the results of statedSubjects, for the columns with empty lists.
+	subjects map[sourceColumn]map[string]bool
 }
 
 // adopt adapts the claims of some rows.
 func (a *adopter) adopt(ctx context.Context, rows []mapping.MappedRow) error {
+	a.addUnsets(rows)
 	if err := a.adoptSpellings(ctx, rows); err != nil {
+		return err
+	}
+	if err := a.dropNeedlessUnsets(ctx, rows); err != nil {
 		return err
 	}
 	if err := a.keepAmounts(ctx, rows); err != nil {

@@ -96,7 +96,7 @@ func (a *adopter) statedAmounts(ctx context.Context, column sourceColumn) (*stat
 	}
 
 	stated := &statedAmounts{claims: map[amountKey]statedAmount{}}
-	err := a.eachStated(ctx, column, func(claim *v1.Assertion) {
+	err := a.eachStated(ctx, column, a.plan.Earliest(), func(claim *v1.Assertion) {
 		stated.claims[amountKey{claim.Subject, claim.Timestamp, claim.Object}] = statedAmount{claim.Superseded, claim.Signed().List()}
 	})
 	if err != nil {
@@ -110,10 +110,10 @@ func (a *adopter) statedAmounts(ctx context.Context, column sourceColumn) (*stat
 	return stated, nil
 }
 
-// eachStated visits the stored claims of a column that are no older than the oldest claim of the file.
-func (a *adopter) eachStated(ctx context.Context, column sourceColumn, visit func(*v1.Assertion)) error {
+// eachStated visits the stored claims of a column that are dated no earlier than a time.
+func (a *adopter) eachStated(ctx context.Context, column sourceColumn, since uint64, visit func(*v1.Assertion)) error {
 	q := client.Query{Subject: a.options.Scope, Source: &column.source, Predicate: column.predicate, IncludeSuperseded: true, IncludeRetracted: true, Limit: v1.MaxLimit}
-	oldest := assertion.Assertion{Timestamp: a.plan.Earliest()}
+	oldest := assertion.Assertion{Timestamp: since}
 	for more := true; more; {
 		page, err := a.earlier.Query(ctx, q)
 		if _, refused := delivery.RefusalOf(err); refused { // such as a source that the API key may not cite, whose cells are refused too

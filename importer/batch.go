@@ -46,6 +46,7 @@ func (b *batch) add(row mapping.MappedRow) {
 	for _, cell := range row.Cells {
 		b.rowBytes += bytesPerCell + len(cell.Text)
 	}
+	b.claims += len(row.EmptyLists)
 	for _, u := range row.Claims {
 		b.claims++
 		b.claimBytes += delivery.WireSize(u.Claim)

@@ -56,6 +56,8 @@ type MappedRow struct {
 	Nulls, Repeated int
 	// Unchanged counts the claims that the filter of EachFiltered has left out.
 	Unchanged int
+	// EmptyLists has an unset for each cell with an empty list, which counts among the Nulls. An edition's rows have none.
+	EmptyLists []Unsigned
 }
 
 // claimBuffer holds the claims of one row. A caller that keeps none of them can reuse it for the next row.
@@ -85,6 +87,7 @@ func (p *Plan) mapRow(read table.Row, in *claimBuffer) MappedRow {
 		switch invalid, _ := errors.AsType[*assertion.Error](err); {
 		case err == nil && len(in.unsigned) == len(row.Claims):
 			row.Nulls++
+			p.noteEmptyList(&row, object, &shared, source)
 		case err == nil:
 			row.Claims = in.unsigned
 		case invalid != nil && invalid.Field == "subject":

@@ -22,7 +22,8 @@
 //   - An amount in the currency that is its predicate's unit is given without that currency (amounts.go).
 //   - A workbook's percent cell gives the number that it shows if the unit is % and the column has no scale (percentages.go).
 //   - The values of a list in one cell are marked as a list, so they all count. They are a set,
-//     unless the column is read as one ordered value. A plain import also marks them as complete (complete_lists.go).
+//     unless the column is read as one ordered value. A plain import also marks them as complete (complete_lists.go), and
+//     an empty list unsets (empty_lists.go).
 //   - A plan keeps one bit in memory for each claim. All else that grows with the file is in temporary files.
 //   - Plan.Each fails if the file has changed since it was opened.
 //

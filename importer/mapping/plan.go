@@ -78,6 +78,7 @@ type Plan struct {
 	predicates       map[string]bool
 	earliest, latest uint64
 	shared           *sharedKeys
+	emptyLists       emptyLists
 	// reported counts the lines of Understood that countClaims writes.
 	reported int
 	// unread is true until the rows have been read.
@@ -242,7 +243,7 @@ func (p *Plan) countClaims(ctx context.Context) error {
 	for _, c := range p.columns.inOrder {
 		c.counts, c.samples = map[table.Type]int{}, nil
 	}
-	p.predicates = map[string]bool{}
+	p.predicates, p.emptyLists = map[string]bool{}, emptyLists{}
 	keys := &keyLog{Log: spill.New(p.file.TempDir), all: blake3.New()}
 	defer keys.Close()
 	var in claimBuffer
@@ -255,6 +256,7 @@ func (p *Plan) countClaims(ctx context.Context) error {
 			in = claimBuffer{}
 		}
 		p.Nulls += row.Nulls
+		p.emptyLists.add(&row)
 		p.Refused += len(row.Refusals)
 		p.FirstRefusals = appendUpTo(previewRefusals, p.FirstRefusals, row.Refusals)
 		p.FirstClaims = appendUpTo(previewClaims, p.FirstClaims, row.Claims)
@@ -343,6 +345,7 @@ func (p *Plan) EachFiltered(ctx context.Context, keep func(Unsigned) bool, visit
 		if n+len(row.Claims) > p.Claims {
 			return errChanged
 		}
+		p.emptyLists.filter(&row)
 		all := row.Claims
 		row.Claims = all[:0]
 		for _, u := range all {

@@ -34,7 +34,7 @@ func (r Refusal) String() string {
 }
 
 func (r *MappedRow) refuseRow(column, reason string) {
-	r.Claims, r.Nulls = nil, 0
+	r.Claims, r.Nulls, r.EmptyLists = nil, 0, nil
 	r.Refusals = []Refusal{{File: r.File, Line: r.Line, Column: column, Reason: reason, row: r.Row}}
 }
 

@@ -117,7 +117,7 @@ type keyLog struct {
 func (l *keyLog) add(number int, at rowPosition, a *assertion.Assertion) error {
 	if b := l.last; b == nil || a.SourceHash != b.SourceHash || a.Timestamp != b.Timestamp || a.SourceClass != b.SourceClass ||
 		a.Confidence != b.Confidence || !bytes.Equal(a.SourceMetadata, b.SourceMetadata) {
-		l.last, l.origin, l.span, l.list = new(*a), digestOf(binary.AppendUvarint(a.SourceHash[:], a.Timestamp)), spanOf(a), digest{}
+		l.last, l.origin, l.span, l.list = new(*a), originOf(a), spanOf(a), digest{}
 		rest := blake3.Sum256(append(binary.BigEndian.AppendUint64([]byte{0, byte(a.SourceClass)}, math.Float64bits(a.Confidence)), a.SourceMetadata...))
 		l.rest = identity(rest[:])
 		if a.List() != "" {
@@ -134,10 +134,19 @@ func (l *keyLog) add(number int, at rowPosition, a *assertion.Assertion) error {
 		l.record = binary.AppendUvarint(l.record, n)
 	}
 	l.record = append(l.record, at.file...)
-	l.key = append(append(append(append(l.key[:0], l.origin[:]...), a.Subject...), 0), a.Predicate...)
+	l.key = appendKey(l.key[:0], l.origin, a)
 	_, _ = l.all.Write(l.key) // it never fails
 	_, _ = l.all.Write(l.record[identityAt:numbersAt])
 	return l.Add(l.key, l.record)
+}
+
+// originOf returns the digest of a claim's source and time.
+func originOf(a *assertion.Assertion) digest {
+	return digestOf(binary.AppendUvarint(a.SourceHash[:], a.Timestamp))
+}
+
+func appendKey(key []byte, origin digest, a *assertion.Assertion) []byte {
+	return append(append(append(append(key, origin[:]...), a.Subject...), 0), a.Predicate...)
 }
 
 func decodeKeyed(text string) keyedClaim {
@@ -188,6 +197,7 @@ func (p *Plan) findSharedKeys(ctx context.Context, log *spill.Log) (*sharedKeys,
 			first, seen := firsts[key]
 			if !seen {
 				firsts[key] = record
+				p.emptyLists.noteValue(key)
 				return nil
 			}
 			if first[cellAt:identityAt] != record[cellAt:identityAt] && groups[key] == nil {
