@@ -213,8 +213,7 @@ func inEffect(reader query.Reader, decision *assertion.Settlement) (bool, error)
 		return false, err
 	}
 	own := current.Entry
-	return slices.Equal(own.Standing(), decision.Standing()) && own.Reason == decision.Reason &&
-		own.By == decision.By && own.ValidUntil == decision.ValidUntil && slices.Equal(own.Evidence, decision.Evidence), nil
+	return history.SameDecision(own, decision) && slices.Equal(own.Standing(), decision.Standing()) && slices.Equal(own.Evidence, decision.Evidence), nil
 }
 
 // readLocally reads this node's state. That is current, because the caller has a linearizable view open.

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/claims/history"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/text/series"
@@ -148,7 +149,7 @@ func decisionResults(r query.Reader, s *assertion.Settlements, answer *v1.Assert
 			return nil, err
 		}
 		result.Status = v1.StatusRefused
-		if sameDecision(d, result.Decision) {
+		if history.Repeats(d, result.Decision) {
 			result.Status = v1.StatusExists
 		}
 		results = append(results, result)

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/claims/history"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens/descriptions"
@@ -128,11 +129,7 @@ func (w *write) settleUnchanged(asked *assertion.Settlement, last *uint64) (*v1.
 
 // repeats reports whether the request's own API key has made the same decision as the last one, which may be nil.
 func (w *write) repeats(d *assertion.Settlement, last *v1.PastDecision) bool {
-	return sameDecision(d, last) && (w.Key == nil || last.Authority == w.Key.ID)
-}
-
-func sameDecision(d *assertion.Settlement, last *v1.PastDecision) bool {
-	return last != nil && last.Reason == d.Reason && last.By == d.By && last.ValidUntil == d.ValidUntil && slices.Equal(last.Values(), d.Named())
+	return history.Repeats(d, last) && (w.Key == nil || last.Authority == w.Key.ID)
 }
 
 // storedBefore is the answer to the repeat of the decision in a log entry.

@@ -4,6 +4,8 @@
 // A client and a node compare two histories by their digests. The digest of a history covers all its
 // records and their order, but nothing that differs between clusters, such as log positions or API keys.
 // It is part of the HTTP API, and docs/reference/http-api.md defines it.
+//
+// It also says when a decision is the same as another, for a copy as for a retry (decisions.go).
 package history
 
 import (
