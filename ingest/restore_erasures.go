@@ -49,6 +49,9 @@ func holdsClaimsOf(ctx context.Context, view View, entry assertion.Entry) (bool,
 		return err == nil, err
 	case *assertion.Erasure:
 		plan, err := erasure.ByNames(ctx, view, e.Names, e.Blocks...)
+		if err == nil && len(plan.Claims) == 0 {
+			plan, err = erasure.ByPrefixes(ctx, view, e.Blocks)
+		}
 		return err == nil && len(plan.Claims) > 0, err
 	}
 	return false, nil
@@ -64,7 +67,7 @@ func (w *Writer) eraseOwnCopies(ctx context.Context, req Request, records []v1.R
 
 		entry, _, err := decodeRecord(record.Record)
 		part, isErasure := entry.(*assertion.Erasure)
-		if err != nil || !isErasure || part.Validate() != nil || !part.Erases() { // the restore refuses what is invalid
+		if err != nil || !isErasure || part.Validate() != nil || !part.Erases() && !record.ByName { // the restore refuses what is invalid
 			continue
 		}
 		if err := w.eraseOwnCopiesOf(ctx, req, part, record.ByName); err != nil {

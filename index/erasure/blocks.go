@@ -11,33 +11,25 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/claims/blockhash"
 	"github.com/stemedb/stemedb/internal/text/spelling"
 	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
-
-// blockContext is part of the log's format, as is the way in which the texts of a block are hashed.
-const blockContext = "stemedb 2026 block v1"
-
-func newBlock(of assertion.BlockKind, texts ...string) assertion.Block {
-	b := assertion.Block{Of: of}
-	blake3.DeriveKey(blockContext, []byte(string(of)+"\x00"+strings.Join(texts, "\x00")), b.Hash[:])
-	return b
-}
 
 // subjectBlocks are those of an erased name. A NameHash would take C for C++, and ann/a/x for anna/x. A name
 // with identifiers has one block for exactly those, and one for its spellings that have none.
 func subjectBlocks(name string) []assertion.Block {
 	loose := spelling.Loose(name)
 	if ids := spelling.Identifiers(name); ids != "" {
-		return []assertion.Block{newBlock(assertion.BlockSubject, loose, ids), withoutIdentifiers(loose)}
+		return []assertion.Block{blockhash.Of(assertion.BlockSubject, loose, ids), withoutIdentifiers(loose)}
 	}
-	return []assertion.Block{newBlock(assertion.BlockSubject, loose)}
+	return []assertion.Block{blockhash.Of(assertion.BlockSubject, loose)}
 }
 
 // withoutIdentifiers is the second block of a name with identifiers. Only it has a length, so that
 // a report can count each name once.
 func withoutIdentifiers(loose string) assertion.Block {
-	b := newBlock(assertion.BlockSubject, loose, "")
+	b := blockhash.Of(assertion.BlockSubject, loose, "")
 	b.Length = len(loose)
 	return b
 }
@@ -48,7 +40,7 @@ type blockSet func(assertion.Block) bool
 // compare reports whether a name is an erased one, or else whether only its identifiers tell it from one.
 func (has blockSet) compare(name string) (same, lookalike bool) {
 	loose, ids := spelling.Loose(name), spelling.Identifiers(name)
-	if has(newBlock(assertion.BlockSubject, loose)) || ids != "" && has(newBlock(assertion.BlockSubject, loose, ids)) {
+	if has(blockhash.Of(assertion.BlockSubject, loose)) || ids != "" && has(blockhash.Of(assertion.BlockSubject, loose, ids)) {
 		return true, false
 	}
 	similar := has(withoutIdentifiers(loose))
@@ -88,17 +80,11 @@ func (has blockSet) withoutLookalikes(text string, note func(string)) string {
 	return kept.String() + text[done:]
 }
 
-func prefixBlock(prefix string) assertion.Block {
-	b := newBlock(assertion.BlockPrefix, prefix)
-	b.Length = len(prefix)
-	return b
-}
-
 // valueBlock ignores the type of the value, and the spellings that an import may adopt, since the
 // same file can be read either way.
 func valueBlock(source assertion.Hash, subject, predicate string, value assertion.ObjectValue) assertion.Block {
 	subject, predicate = spelling.Blocked(subject, predicate)
-	return newBlock(assertion.BlockValue, string(source[:]), subject, predicate, valueText(value))
+	return blockhash.Of(assertion.BlockValue, string(source[:]), subject, predicate, valueText(value))
 }
 
 // valueText is a value without its type.
@@ -211,7 +197,7 @@ func (b *Blocks) cover(subject string) bool {
 		return false
 	}
 	for n := range b.prefixLengths {
-		if n <= len(subject) && b.has(prefixBlock(subject[:n])) {
+		if n <= len(subject) && b.has(blockhash.Prefix(subject[:n])) {
 			return true
 		}
 	}
@@ -234,7 +220,7 @@ func (b *Blocks) Lifting(erasures, subjects, prefixes []string) (blocks []assert
 		blocks = append(blocks, b.ofName(subject)...)
 	}
 	for _, prefix := range prefixes {
-		blocks = append(blocks, prefixBlock(prefix))
+		blocks = append(blocks, blockhash.Prefix(prefix))
 		blocks = append(blocks, b.ofName(prefix+"*")...) // a name that ends in a star is written like a prefix
 	}
 	return distinct(blocks, b.has)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/expiry"
+	"github.com/stemedb/stemedb/internal/claims/blockhash"
 )
 
 // An erasure lists its claims by their hashes, and cannot list those that have expired. But old backups have them, and
@@ -31,10 +32,10 @@ func (p *Planner) describeExpired(view View, seen assertion.Position) (described
 	described = &assertion.ExpiredClaims{Until: state.Logged.Time, History: history, Erased: p.names.asBlocks(), Kept: p.spared}
 
 	for _, prefix := range p.request.Prefixes {
-		described.Erased = append(described.Erased, prefixBlock(prefix))
+		described.Erased = append(described.Erased, blockhash.Prefix(prefix))
 	}
 	if p.team.prefix != "" {
-		described.InTeam = append([]assertion.Block{prefixBlock(p.team.prefix)}, p.team.names.asBlocks()...)
+		described.InTeam = append([]assertion.Block{blockhash.Prefix(p.team.prefix)}, p.team.names.asBlocks()...)
 	}
 
 	var shown []assertion.Block
@@ -71,7 +72,7 @@ func HistoryOf(view View) (assertion.Hash, error) {
 
 // shownBlock stands for a value that an alias shows as the person.
 func shownBlock(value aliasName) assertion.Block {
-	return newBlock(assertion.BlockValue, value.predicate, value.name)
+	return blockhash.Of(assertion.BlockValue, value.predicate, value.name)
 }
 
 func (n *names) asBlocks() []assertion.Block {
@@ -126,7 +127,7 @@ func newTarget(blocks []assertion.Block, kept []assertion.NameHash) target {
 
 func (t target) hasPrefixOf(subject string) bool {
 	for n := range t.prefixLengths {
-		if n <= len(subject) && t.names.blocked(prefixBlock(subject[:n])) {
+		if n <= len(subject) && t.names.blocked(blockhash.Prefix(subject[:n])) {
 			return true
 		}
 	}

@@ -16,7 +16,7 @@ import (
 //
 // A name may be somebody else's here. So it takes only claims that may have expired in the other cluster, and
 // otherwise just blanks audit events and the descriptions of sources. With byName, the part does not list the other
-// records that it took, such as decisions and aliases, so the name takes those too.
+// records that it took, such as decisions and aliases, so its names and prefixes take those too.
 func OfForeign(ctx context.Context, view View, part *assertion.Erasure, earlier []*assertion.Erasure, byName bool) (*Plan, error) {
 	plan, err := ofForeignClaims(ctx, view, part, earlier)
 	if err != nil {
@@ -30,12 +30,21 @@ func OfForeign(ctx context.Context, view View, part *assertion.Erasure, earlier 
 			return nil, err
 		}
 	}
-	if len(part.Redactions)+len(part.Names) == 0 {
+
+	prefixed := new(Plan)
+	if byName {
+		prefixed, err = ByPrefixes(ctx, view, part.Blocks)
+		if err != nil {
+			return nil, err
+		}
+	}
+	underPrefixes := slices.Concat(prefixed.First, prefixed.Redactions)
+	if len(part.Redactions)+len(part.Names)+len(underPrefixes) == 0 {
 		return plan, nil
 	}
 
 	f := newForeignRedactions(part.Redactions, slices.Concat(plan.First, plan.Redactions), named.Redactions)
-	f.byName = byName
+	f.byName, f.prefixed = byName, byPosition(underPrefixes)
 	plan.First = nil
 	plan.Redactions, err = f.findIn(ctx, view)
 	return plan, err
@@ -63,24 +72,26 @@ func ofForeignClaims(ctx context.Context, view View, part *assertion.Erasure, ea
 type foreignRedactions struct {
 	// listed are those of the other cluster, by the hashes of their entries.
 	listed map[assertion.Hash][]uint64
-	// planned follow from the erased claims, and named from the erased names.
-	planned, named map[assertion.Position][]uint64
+	// planned follow from the erased claims, named from the erased names, and prefixed from the erased prefixes.
+	planned, named, prefixed map[assertion.Position][]uint64
 	// byName is as in OfForeign.
 	byName bool
 }
 
 func newForeignRedactions(listed, planned, named []assertion.Redaction) *foreignRedactions {
-	f := &foreignRedactions{listed: map[assertion.Hash][]uint64{}, planned: map[assertion.Position][]uint64{}, named: map[assertion.Position][]uint64{}}
+	f := &foreignRedactions{listed: map[assertion.Hash][]uint64{}, planned: byPosition(planned), named: byPosition(named)}
 	for _, r := range listed {
 		f.listed[r.Hash] = append(f.listed[r.Hash], r.Fields)
 	}
-	for _, r := range planned {
-		f.planned[r.Position] = append(f.planned[r.Position], r.Fields)
-	}
-	for _, r := range named {
-		f.named[r.Position] = append(f.named[r.Position], r.Fields)
-	}
 	return f
+}
+
+func byPosition(redactions []assertion.Redaction) map[assertion.Position][]uint64 {
+	fields := map[assertion.Position][]uint64{}
+	for _, r := range redactions {
+		fields[r.Position] = append(fields[r.Position], r.Fields)
+	}
+	return fields
 }
 
 // findIn returns one redaction for each entry to which any applies.
@@ -122,6 +133,9 @@ func (f *foreignRedactions) of(e *assertion.Event) (r assertion.Redaction, appli
 	mayBeCopied := e.Kind != assertion.KindAPIKey // an export has none
 	if e.Kind == assertion.KindAct || e.Kind == assertion.KindSource || f.byName && mayBeCopied {
 		all = append(all, f.named[r.Position]...)
+	}
+	if mayBeCopied && len(assertion.Signers(e.Entry)) == 0 { // a signed record may be about a claim that stays, and could never come back
+		all = append(all, f.prefixed[r.Position]...)
 	}
 	if source, ok := e.Entry.(*assertion.Source); ok && source.Content != "" {
 		// An export gives a description the text that an earlier one has stored.

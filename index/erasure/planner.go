@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/internal/claims/blockhash"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -121,7 +122,7 @@ func newPlanner(ctx context.Context, view View, r Request, n *names, t team) (*P
 		passages: map[assertion.Hash]assertion.Hash{}, team: t,
 	}
 	for _, prefix := range r.Prefixes {
-		p.plan.Blocks = append(p.plan.Blocks, prefixBlock(prefix))
+		p.plan.Blocks = append(p.plan.Blocks, blockhash.Prefix(prefix))
 	}
 	if len(n.hashes) == 0 {
 		return p, nil

@@ -1,13 +1,50 @@
 package erasure
 
 import (
+	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/internal/claims/blockhash"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
+
+// ByPrefixes plans the erasure of the prefixes among some blocks, which have only their hashes. It finds the prefixes
+// themselves at the beginning of the view's subjects.
+func ByPrefixes(ctx context.Context, view View, blocks []assertion.Block) (*Plan, error) {
+	erased := blockhash.NewPrefixes(blocks)
+	if erased.None() {
+		return new(Plan), nil
+	}
+
+	found := map[string]bool{}
+	note := func(e *assertion.Event) {
+		entry := e.Entry
+		if e.Claim != nil {
+			entry = &e.Claim.Assertion
+		}
+		for _, prefix := range erased.In(entry) {
+			found[prefix] = true
+		}
+	}
+	for _, kind := range []assertion.Kind{assertion.KindAssertion, assertion.KindAlias, assertion.KindSettlement, assertion.KindLabel} {
+		if err := eachEvent(ctx, view, kind, note); err != nil {
+			return nil, err
+		}
+	}
+	if len(found) == 0 {
+		return new(Plan), nil
+	}
+
+	p, err := NewPlanner(ctx, view, Request{Prefixes: slices.Sorted(maps.Keys(found))})
+	if err != nil {
+		return nil, err
+	}
+	return p.Next(ctx, view)
+}
 
 // covers reports whether a subject is one of the names, is below one, or has one of the prefixes.
 func (p *Planner) covers(subject string) bool {
