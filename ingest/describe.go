@@ -29,8 +29,9 @@ func (w *Writer) ChangePredicate(ctx context.Context, req Request, name string, 
 	})
 }
 
-// describe stores a whole schema. One from an export, an undo or a job is stored as it is. Those ask for the check
-// before their first write, because only they know which claims they replace.
+// describe stores a whole schema. One that is verbatim or staged is stored as it is, and its sender asks for the check.
+// The node cannot tell which claims it is meant to give another reading: those that a mirror has copied, those from before
+// an undone load, or those of a job's sources. Nor can it judge one schema of several, which may pass an alias along.
 func (w *write) describe(asked *assertion.Schema) (*v1.AssertResponse, error) {
 	if w.Verbatim || w.Staged {
 		return w.put(asked)

@@ -22,6 +22,19 @@ func (f *fixture) wholeExport() string {
 	return f.do(http.MethodGet, "/v1/export", "", asRoot).Body.String()
 }
 
+// namedOrigin has a cluster id, under which an import of its exports is recorded.
+func namedOrigin(t *testing.T) *fixture {
+	origin := waryNode(t, true)
+	batch, err := origin.store.DB.NewBatch()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(batch.SetClusterID("origin"), batch.Commit(), batch.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return origin
+}
+
 func TestAWholeExportErasesAPersonOnlyInAMirror(t *testing.T) {
 	origin, mirror := waryNode(t, true), waryNode(t, true)
 	date := origin.store.Clock
@@ -52,15 +65,7 @@ func TestAWholeExportErasesAPersonOnlyInAMirror(t *testing.T) {
 }
 
 func TestAWholeExportFailsWhereItCannotEraseExpiredClaims(t *testing.T) {
-	origin, mirror := waryNode(t, true), waryNode(t, true)
-	batch, err := origin.store.DB.NewBatch()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(batch.SetClusterID("origin"), batch.Commit(), batch.Close()); err != nil {
-		t.Fatal(err)
-	}
-
+	origin, mirror := namedOrigin(t), waryNode(t, true)
 	for i := range 40 {
 		origin.store.Clock += 10
 		origin.record(expirytest.Update("Mara Quist", float64(i), origin.store.Clock), expirytest.Update("tank", float64(i), origin.store.Clock))
@@ -83,5 +88,69 @@ func TestAWholeExportFailsWhereItCannotEraseExpiredClaims(t *testing.T) {
 	importAll(t, t, origin, mirror, "?since="+since, 500)
 	if file := mirror.wholeExport(); strings.Contains(file, "Quist") {
 		t.Errorf("the mirror has:\n%s", file)
+	}
+}
+
+func TestAMirrorErasesTheAliasesAndDecisionsOfAnErasedPrefix(t *testing.T) {
+	for _, usedAgain := range []bool{false, true} {
+		origin, mirror := namedOrigin(t), waryNode(t, true)
+		date := origin.store.Clock
+		origin.record(expirytest.Update("ward/Quist", 1, date), expirytest.Update("yard/tank", 1, date))
+		origin.record(&assertion.Alias{Name: "ward/Quist M", Canonical: "ward/Quist"}, &assertion.Alias{Name: "yard/vat", Canonical: "yard/tank"},
+			new(settlingOn("ward/Quist", 3, "examined")))
+		since := fmt.Sprint(origin.store.Entries)
+		importAll(t, t, origin, mirror, "", 500)
+
+		origin.eraseSubject("ward/*")
+		want := map[string]int{"Quist": 0, "examined": 0, "yard/vat": 1}
+		if usedAgain {
+			origin.record(expirytest.Update("ward/Aho", 1, date), &assertion.Alias{Name: "ward/Aho N", Canonical: "ward/Aho"})
+			want["ward/Aho N"] = 1
+		}
+
+		// The first import brings the new records, and erases nothing.
+		if err := importWith(t, origin, mirror, "", exports.SignedOptions{KeepErased: true}); err != nil {
+			t.Fatal(err)
+		}
+		err := importWith(t, origin, mirror, "", exports.SignedOptions{Mirror: true})
+		if usedAgain && errors.Is(err, exports.ErrMissesErasures) && strings.Contains(err.Error(), "--since "+since) {
+			importAll(t, t, origin, mirror, "?since="+since, 500)
+			err = importWith(t, origin, mirror, "", exports.SignedOptions{Mirror: true})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		file := mirror.wholeExport()
+		for word, count := range want {
+			if strings.Count(file, word) != count {
+				t.Errorf("used again: %t: the mirror should have %s %d times:\n%s", usedAgain, word, count, file)
+			}
+		}
+	}
+}
+
+func TestARepeatedSelectionFailsOnlyAfterAnErasureInIt(t *testing.T) {
+	const selection = "?subject=ward*"
+	origin, copied := namedOrigin(t), waryNode(t, true)
+	date := origin.store.Clock
+	origin.record(expirytest.Update("crm 7", 1, date), expirytest.Update("Nils Aho", 1, date), &assertion.Alias{Name: "crm 7", Canonical: "ward/Quist"})
+	copied.record(expirytest.Update("ward/own", 1, date))
+	since := fmt.Sprint(origin.store.Entries)
+	importAll(t, t, origin, copied, selection, 500)
+
+	origin.eraseSubject("Nils Aho")
+	origin.record(expirytest.Update("ward/bed", 1, date))
+	importAll(t, t, origin, copied, selection, 500)
+
+	origin.eraseSubject("ward/Quist")
+	err := importWith(t, origin, copied, selection, exports.SignedOptions{})
+	if !errors.Is(err, exports.ErrMissesErasures) || !strings.Contains(err.Error(), "--since "+since) {
+		t.Fatal(err)
+	}
+
+	importAll(t, t, origin, copied, selection+"&since="+since, 500)
+	if file := copied.wholeExport(); strings.Contains(file, "Quist") || strings.Contains(file, "crm 7") {
+		t.Errorf("the copy has:\n%s", file)
 	}
 }

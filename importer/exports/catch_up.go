@@ -13,11 +13,13 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/internal/claims/blockhash"
 )
 
 // A copy learns of every erasure in the database that it comes from, or its update fails. A file of changes has the
 // erasures themselves, so it only has to continue the last file. A whole export has their traces: a tombstone for each
-// claim, and blocks with the hashes of the names. A mirror makes erasures of those.
+// claim, and blocks with the hashes of the names and prefixes. A mirror makes erasures of those. An export by subject or
+// predicate has no traces, and only lacks the claims (selection.go).
 
 // ErrMissesErasures means that the cluster would keep what the database of an export has erased.
 var ErrMissesErasures = errors.New("this cluster could keep erased data")
@@ -54,11 +56,11 @@ func (t *erasureTraces) note(r *export.Record) {
 	}
 }
 
-// namesAfter returns parts of an erasure with the names that were erased after a log index.
+// namesAfter returns parts of an erasure with the names and prefixes that were erased after a log index.
 func (t *erasureTraces) namesAfter(index uint64) (parts []*assertion.Erasure) {
 	for _, record := range t.blocks {
 		names, blocks := t.erasedBy(record.Entry.(*assertion.Erasure))
-		if record.Commit.Index <= index || len(names) == 0 {
+		if record.Commit.Index <= index || len(names)+len(blocks) == 0 {
 			continue
 		}
 
@@ -76,20 +78,28 @@ func hasRoom(part *assertion.Erasure, hashes int) bool {
 	return len(part.Names)+len(part.Blocks)+hashes <= assertion.MaxErased
 }
 
-// erasedBy returns the names among some blocks that are not in use again, and the blocks that go with them.
+// erasedBy returns the names among some blocks that are not in use again, and the blocks that go with them. Those
+// include the blocks of prefixes.
 func (t *erasureTraces) erasedBy(e *assertion.Erasure) (names []assertion.NameHash, blocks []assertion.Block) {
-	blocks = e.Blocks
+	var prefixes []assertion.Block
+	inUse := false
 	for _, block := range e.Blocks {
 		name := assertion.NameHash{Hash: block.Hash, Length: block.Length}
 		switch {
+		case block.Of == assertion.BlockPrefix:
+			prefixes = append(prefixes, block)
 		case block.Of != assertion.BlockName && block.Of != assertion.BlockMention:
 		case t.namesInUse[name]: // nobody can tell which blocks of subjects are its own
-			blocks = nil
+			inUse = true
 		default:
 			names = append(names, name)
 		}
 	}
-	return names, blocks
+
+	if inUse || len(names) == 0 {
+		return names, prefixes
+	}
+	return names, e.Blocks
 }
 
 // catchUp is what a cluster must erase beyond the erasures that a file has.
@@ -98,8 +108,10 @@ type catchUp struct {
 	imported uint64
 	// advances says that it has it up to the file's index after the import.
 	advances bool
-	claims   []assertion.Hash
-	names    []*assertion.Erasure
+	// digest is the claimsDigest of a whole export by subject or predicate that is to be recorded, or else empty.
+	digest string
+	claims []assertion.Hash
+	names  []*assertion.Erasure
 	// mayHaveExpired says that other claims on those names may be copies of expired ones.
 	mayHaveExpired bool
 }
@@ -110,23 +122,31 @@ func planCatchUp(ctx context.Context, file *contents, to Cluster, o SignedOption
 		return new(catchUp), nil
 	}
 
-	imported, err := recordedIndex(ctx, to, file.header)
+	last, err := lastImportOf(ctx, to, file)
 	if err != nil {
 		return nil, err
 	}
+	imported := last.index
 	if imported > 0 && file.since() > imported {
 		return nil, fmt.Errorf("%w: the file begins after log index %d, but the last import from its database ended at %d; "+
 			"import the files in between first, or export again with --since %d", ErrMissesErasures, file.since(), imported, imported)
 	}
 
 	// A tombstone has no subject, so the export of some subjects or a predicate has no trace of erasures.
-	isNewer := file.header.Index > imported
-	skipsErasures := imported > 0 && isNewer && file.partial() && file.since() == 0
+	isNewer, isSelection := file.header.Index > imported, file.partial() && file.since() == 0
+	skipsErasures := imported > 0 && isNewer && isSelection
 	if skipsErasures && o.Mirror {
 		return nil, fmt.Errorf("%w: an export by subject or predicate has erasures only with --since; export again with --since %d", ErrMissesErasures, imported)
 	}
 
 	c := &catchUp{imported: imported, advances: isNewer && !skipsErasures}
+	if isSelection && isNewer && !file.own {
+		c.digest, err = checkSelection(ctx, file, to, last)
+		if err != nil {
+			return nil, err
+		}
+	}
+
 	c.claims, err = heldClaims(ctx, file, to)
 	if err != nil {
 		return nil, err
@@ -136,7 +156,7 @@ func planCatchUp(ctx context.Context, file *contents, to Cluster, o SignedOption
 		c.mayHaveExpired = imported > 0 && file.traces.expires
 	}
 	if o.Mirror {
-		return c, nil
+		return c, c.checkPrefixes(file)
 	}
 
 	if len(c.claims) > 0 {
@@ -145,7 +165,30 @@ func planCatchUp(ctx context.Context, file *contents, to Cluster, o SignedOption
 	}
 
 	// Decisions and aliases may have an erased name. The record stays before it, so that a mirror's next import erases them.
-	return &catchUp{advances: c.advances && len(c.names) == 0}, c.checkExpired(ctx, to)
+	return &catchUp{imported: imported, advances: c.advances && len(c.names) == 0, digest: c.digest}, c.checkExpired(ctx, to)
+}
+
+// checkPrefixes fails if an erased prefix is in use again. The cluster may have the new records already, as after an
+// interrupted import, and could never get them back once they were erased with the old ones.
+func (c *catchUp) checkPrefixes(file *contents) error {
+	var blocks []assertion.Block
+	for _, part := range c.names {
+		blocks = append(blocks, part.Blocks...)
+	}
+	erased := blockhash.NewPrefixes(blocks)
+	if erased.None() {
+		return nil
+	}
+
+	return file.verified.each(func(records []export.Record) error {
+		for i := range records {
+			if found := erased.In(records[i].Entry); len(found) > 0 {
+				return fmt.Errorf("%w, so nothing was changed: the prefix %q was erased and is in use again, and a whole export does not tell "+
+					"its old records from the new ones; export again with --since %d", ErrMissesErasures, found[0], max(c.imported, 1))
+			}
+		}
+		return nil
+	})
 }
 
 // heldClaims returns the stored claims of which a file has a tombstone, but not the erasure.
@@ -170,7 +213,7 @@ func heldClaims(ctx context.Context, file *contents, to Cluster) (claims []asser
 	return claims, nil
 }
 
-// held returns v1.RestoreResponse.Held. If the API key may not ask, its import fails anyway, since it may not store tombstones.
+// held returns v1.RestoreResponse.Held.
 func held(ctx context.Context, to Cluster, entries ...assertion.Entry) (positions []int, err error) {
 	request := v1.RestoreRequest{DryRun: true, Records: make([]v1.RestoreRecord, len(entries))}
 	for i, e := range entries {
@@ -182,7 +225,7 @@ func held(ctx context.Context, to Cluster, entries ...assertion.Entry) (position
 
 	answer, err := to.RestoreInOrder(ctx, request)
 	if _, forbidden := asForbidden(err); forbidden {
-		return nil, nil
+		return heldOneByOne(ctx, to, entries)
 	}
 	if errors.Is(err, client.Code(assertion.CodeUnknownField)) {
 		return nil, fmt.Errorf("%w, because its node is too old to say whether it stores what the export has erased; "+
@@ -192,6 +235,27 @@ func held(ctx context.Context, to Cluster, entries ...assertion.Entry) (position
 		return nil, fmt.Errorf("ask whether the cluster stores what the export has erased: %w", err)
 	}
 	return answer.Held, nil
+}
+
+// heldOneByOne is held for an API key that is no administrator's. If it may not even read, its import fails anyway,
+// since it may not store tombstones.
+func heldOneByOne(ctx context.Context, to Cluster, entries []assertion.Entry) (positions []int, _ error) {
+	for i, e := range entries {
+		tombstone, ok := e.(*assertion.Tombstone)
+		if !ok {
+			continue
+		}
+
+		_, err := to.Get(ctx, tombstone.Hash, client.Consistency{})
+		_, forbidden := asForbidden(err)
+		switch {
+		case err == nil:
+			positions = append(positions, i)
+		case !forbidden && !isMissing(err):
+			return nil, fmt.Errorf("ask whether the cluster stores what the export has erased: %w", err)
+		}
+	}
+	return positions, nil
 }
 
 // apply erases the names first, because a second try might not look for them once the claims are gone.
@@ -223,7 +287,7 @@ func (c *catchUp) checkExpired(ctx context.Context, to Cluster) error {
 			return err
 		}
 		if len(positions) > 0 {
-			return fmt.Errorf("%w: it has claims on an erased name that may have expired in the export's database, and a whole export does not list those; "+
+			return fmt.Errorf("%w: it has claims on an erased name or prefix that may have expired in the export's database, and a whole export does not list those; "+
 				"export again with --since %d, or add --keep-erased to erase nothing", ErrMissesErasures, c.imported)
 		}
 	}

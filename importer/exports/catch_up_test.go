@@ -2,12 +2,17 @@ package exports
 
 import (
 	"bytes"
+	"context"
 	"errors"
+	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/export"
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
 func blocksOf(name string) *assertion.Erasure {
@@ -77,7 +82,7 @@ func TestAFileOfChangesMustContinueTheLastImport(t *testing.T) {
 			{subject: "a/*", index: 20}, {subject: "a/*", since: 20, index: 30, refused: true},
 		},
 	} {
-		to := new(script)
+		to := &script{exported: logOf().export(t, export.Selection{})}
 		for i, f := range files {
 			header := export.Header{ClusterID: "c" + f.database, Index: f.index, Selection: &export.Selection{Subject: f.subject, Since: f.since}}
 			_, err := Signed(t.Context(), bytes.NewReader(logOf().exportWith(t, header)), to, f.options)
@@ -106,6 +111,83 @@ func TestAMirrorErasesTheNamesThatAPlainImportHasPassedOver(t *testing.T) {
 
 		if requests := strings.Join(to.requests, ", "); strings.Contains(requests, "erase 0 claims and 1 names") != step.mirror {
 			t.Errorf("as a mirror: %t: the requests are %q", step.mirror, requests)
+		}
+	}
+}
+
+func TestARepeatedSelectionMustNotLackWhatTheClusterKeeps(t *testing.T) {
+	a, ab, abc := logOf(claim("a")), logOf(claim("a"), claim("b")), logOf(claim("a"), claim("b"), claim("c"))
+	withOwn := abc.then(claim("own"))
+	type file struct {
+		log     original
+		whole   bool
+		refused bool
+	}
+	for name, c := range map[string]struct {
+		stored original
+		files  []file
+	}{
+		"a partner adds claims":        {withOwn, []file{{log: a}, {log: ab}, {log: abc}}},
+		"the first claim is erased":    {abc, []file{{log: a}, {log: abc[1:], refused: true}}},
+		"a later claim is erased":      {abc, []file{{log: a}, {log: ab}, {log: original{abc[0], abc[2]}, refused: true}}},
+		"the copy has erased it too":   {abc[1:], []file{{log: a}, {log: abc[1:]}}},
+		"an older file":                {abc, []file{{log: a}, {log: abc}, {log: ab}}},
+		"after a whole export":         {ab, []file{{log: ab, whole: true}, {log: abc}}},
+		"erased after a whole export":  {ab, []file{{log: ab, whole: true}, {log: abc[1:], refused: true}}},
+		"a whole export comes between": {ab, []file{{log: a}, {log: ab, whole: true}, {log: original{abc[0], abc[2]}, refused: true}}},
+	} {
+		to := &script{exported: c.stored.export(t, export.Selection{Predicate: "p"})}
+		for i, f := range c.files {
+			header := export.Header{ClusterID: "c", Index: f.log[len(f.log)-1].Commit.Index}
+			if !f.whole {
+				header.Selection = &export.Selection{Predicate: "p"}
+			}
+
+			to.requests = nil
+			_, err := Signed(t.Context(), bytes.NewReader(f.log.exportWith(t, header)), to, SignedOptions{})
+			if f.refused && (!errors.Is(err, ErrMissesErasures) || len(to.requests) > 0) || !f.refused && err != nil {
+				t.Errorf("%s, file %d: %v, after %q", name, i, err, to.requests)
+			}
+		}
+	}
+}
+
+// writersScript is a cluster as it answers an API key with the role write.
+type writersScript struct{ *script }
+
+func (writersScript) Acts(context.Context, client.ActsQuery) (*v1.ActsResponse, error) {
+	return nil, problem(http.StatusForbidden, v1.CodeForbidden)
+}
+
+func (writersScript) Restore(context.Context, [][]byte) (*v1.RestoreResponse, error) {
+	return nil, problem(http.StatusForbidden, v1.CodeForbidden)
+}
+
+func (writersScript) RestoreInOrder(context.Context, v1.RestoreRequest) (*v1.RestoreResponse, error) {
+	return nil, problem(http.StatusForbidden, v1.CodeForbidden)
+}
+
+func TestOnlyAnAdministratorUpdatesACopy(t *testing.T) {
+	for name, c := range map[string]struct {
+		log            original
+		since          uint64
+		options        SignedOptions
+		refused, warns bool
+	}{
+		"a move":              {log: logOf(claim("a")), warns: true},
+		"changes":             {log: logOf(claim("a")), since: 5, refused: true},
+		"a mirror":            {log: logOf(claim("a")), options: SignedOptions{Mirror: true}, refused: true},
+		"a partner's changes": {log: logOf(claim("a")), since: 5, options: SignedOptions{KeepErased: true}},
+		"a stored tombstone":  {log: logOf(claim("a"), erasedClaim("b")), refused: true},
+	} {
+		to, warned := writersScript{new(script)}, false
+		c.options.Warned = func(string) { warned = true }
+		file := c.log.exportWith(t, export.Header{ClusterID: "c", Index: 9, Selection: &export.Selection{Since: c.since}})
+
+		_, err := Signed(t.Context(), bytes.NewReader(file), to, c.options)
+		stored := slices.Contains(to.requests, "claims a")
+		if errors.Is(err, ErrMissesErasures) != c.refused || stored == c.refused || warned != c.warns {
+			t.Errorf("%s: %v, after %q; warned: %t", name, err, to.requests, warned)
 		}
 	}
 }

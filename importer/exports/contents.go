@@ -12,10 +12,15 @@ import (
 type contents struct {
 	header  export.Header
 	trailer export.Trailer
+	// verified has the records.
+	verified *spool
+	// own says that the file is an export of the cluster, or of one that it was restored from. compareLogs sets it.
+	own bool
 	// demand counts the claims, for the check of the quotas.
 	demand *delivery.Demand
-	// approvals are the reviews that approve, by their claims.
-	approvals map[assertion.Hash]*assertion.QuarantineReview
+	// approvals are the reviews that approve, and approvedAt their log indexes, by their claims.
+	approvals  map[assertion.Hash]*assertion.QuarantineReview
+	approvedAt map[assertion.Hash]uint64
 	// replacements has the claims that supersessions name as replacing others. While the file is
 	// sent, those that it contains become true.
 	replacements map[assertion.Hash]bool
@@ -39,7 +44,7 @@ func readContents(in io.Reader, to *spool, o SignedOptions) (*contents, error) {
 		deferred: &deferredRecords{void: map[assertion.Voided]bool{}, voidSigned: map[assertion.Hash]bool{}},
 		removals: removals{ids: map[string]bool{}}, quarantine: map[int][]assertion.Finding{},
 		traces: erasureTraces{namesInUse: map[assertion.NameHash]bool{}}, mirror: o.Mirror, keepErased: o.KeepErased,
-		foreign: newForeign(),
+		foreign: newForeign(), verified: to, approvedAt: map[assertion.Hash]uint64{},
 	}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
@@ -73,7 +78,7 @@ func (c *contents) note(r *export.Record) {
 	switch e := r.Entry.(type) {
 	case *assertion.QuarantineReview:
 		if e.Approved {
-			c.approvals[e.Claim] = e
+			c.approvals[e.Claim], c.approvedAt[e.Claim] = e, r.Commit.Index
 		}
 	case *assertion.Assertion:
 		c.demand.Add(e, &e.Signatures[0].AgentID)

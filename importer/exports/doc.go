@@ -7,10 +7,11 @@
 // Invariants
 //   - Nothing is sent before the whole file has been verified, and its erasures and removals are confirmed (removals.go).
 //   - The cluster learns of every erasure in the file's database, or the import fails (catch_up.go). For that it
-//     records the log index of each file (imported_index.go).
+//     records the log index of each file (imported_index.go), and a digest of a selection's claims (selection.go).
 //   - A claim that waits for a review is stored in quarantine, or not at all.
 //   - A cluster's own export replaces nothing that has changed since (newer.go).
 //   - Another database's export changes no reading and no newer decision, unless the cluster follows it (foreign.go).
+//     The schemas that it changes are stored before its claims.
 //   - Claims and decisions reach the cluster's log in the order of the original log. The node checks
 //     the histories of decisions, and chooses their log entries.
 //   - An edition reaches it before the claims of its source that came later (editions.go).

@@ -13,6 +13,9 @@ type foreign struct {
 	// schemas are the file's, in its order, and merged those that are sent in their place.
 	schemas []*assertion.Schema
 	merged  map[string]*assertion.Schema
+	// lines has the line of each, and early those that are sent before the claims.
+	lines map[*assertion.Schema]int
+	early []*assertion.Schema
 	// histories has the file's decisions and reopenings on each question, oldest first, and decidedAt the time of the last.
 	histories map[assertion.Question][]*assertion.Settlement
 	decidedAt map[assertion.Question]uint64
@@ -22,14 +25,14 @@ type foreign struct {
 
 func newForeign() *foreign {
 	return &foreign{merged: map[string]*assertion.Schema{}, histories: map[assertion.Question][]*assertion.Settlement{},
-		decidedAt: map[assertion.Question]uint64{}, joined: map[string][]string{}}
+		decidedAt: map[assertion.Question]uint64{}, joined: map[string][]string{}, lines: map[*assertion.Schema]int{}}
 }
 
 func (f *foreign) note(r *export.Record) {
 	switch e := r.Entry.(type) {
 	case *assertion.Schema:
 		if !e.Removed {
-			f.schemas = append(f.schemas, e)
+			f.schemas, f.lines[e] = append(f.schemas, e), r.Line
 		}
 	case *assertion.Settlement:
 		q := assertion.Question{Subject: e.Subject, Predicate: e.Predicate}
@@ -41,23 +44,20 @@ func (f *foreign) note(r *export.Record) {
 	}
 }
 
-// protect is called before anything is sent, unless the cluster follows the file. It does nothing for the cluster's own export.
-func (r *run) protect(ctx context.Context, verified *spool) error {
-	f := r.foreign
-	if len(f.schemas)+len(f.histories) == 0 {
+// protect is called before anything is sent. It does nothing for a mirror, or for the cluster's own export.
+func (r *run) protect(ctx context.Context) (err error) {
+	switch {
+	case r.own, r.mirror, r.followsFile() && r.catchUp.imported > 0:
 		return nil
+	case r.followsFile(): // nothing shows yet that the cluster is a copy
+		return r.checkOtherSources(ctx)
 	}
 
-	own, _, err := isOwn(ctx, r.header, r.to)
-	if err != nil || own {
+	if err := r.foreign.mergeSchemas(ctx, r.to, r.verified); err != nil {
 		return err
 	}
 
-	if err := f.mergeSchemas(ctx, r.to, verified); err != nil {
-		return err
-	}
-
-	r.changed, err = f.decidedLater(ctx, r.to)
+	r.changed, err = r.foreign.decidedLater(ctx, r.to)
 	return err
 }
 

@@ -8,7 +8,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/importer/schemacheck"
+	"github.com/stemedb/stemedb/internal/claims/history"
 )
 
 // decidedLater returns the file's questions on which the cluster has decided by itself, and no earlier than the
@@ -87,8 +87,8 @@ func (f *foreign) lastOwnDecision(ctx context.Context, to Cluster, q assertion.Q
 }
 
 func (f *foreign) hasDecision(d *v1.PastDecision) bool {
-	history := f.histories[assertion.Question{Subject: d.Subject, Predicate: d.Predicate}]
-	return slices.ContainsFunc(history, func(s *assertion.Settlement) bool { return schemacheck.SameDecision(d, s) })
+	inFile := f.histories[assertion.Question{Subject: d.Subject, Predicate: d.Predicate}]
+	return slices.ContainsFunc(inFile, func(s *assertion.Settlement) bool { return history.Repeats(s, d) })
 }
 
 // namesOf returns the names that a question has by the file's aliases, which the cluster does not know yet.

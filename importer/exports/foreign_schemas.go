@@ -3,6 +3,8 @@ package exports
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/stemedb/stemedb/api/export"
 	"github.com/stemedb/stemedb/assertion"
@@ -19,7 +21,8 @@ func (f *foreign) mergeSchemas(ctx context.Context, to Cluster, verified *spool)
 
 	read := schemacheck.Reading(ctx, to)
 	merger := schemacheck.NewMerger(f.schemas, read)
-	var storing, first []*assertion.Schema
+	var storing, first, changing []*assertion.Schema
+	replaces := false
 	for _, p := range f.schemas {
 		merged, err := merger.Merge(p)
 		if err != nil {
@@ -38,18 +41,21 @@ func (f *foreign) mergeSchemas(ctx context.Context, to Cluster, verified *spool)
 		if write.Unchanged {
 			continue
 		}
-		storing = append(storing, merged)
+		storing, changing = append(storing, merged), append(changing, p)
+		replaces = replaces || merged != p || known.Description != nil
 		if known.Description == nil {
 			first = append(first, merged)
 		}
 	}
 
-	if len(storing) > len(first) {
+	if replaces {
 		may, err := mayDescribe(ctx, to)
 		if err != nil {
 			return err
 		}
-		if !may { // the file's claims would be stored under the cluster's schemas
+		if may {
+			f.early = changing
+		} else { // the file's claims would be stored under the cluster's schemas
 			storing = first
 		}
 	}
@@ -66,6 +72,27 @@ func (f *foreign) mergeSchemas(ctx context.Context, to Cluster, verified *spool)
 		}
 		return nil
 	})
+}
+
+// sendChangedSchemas comes before the claims if the file changes a schema of the cluster. An interrupted import would
+// otherwise leave them with the wrong reading, and could not be repeated. The node checks these schemas once more.
+func (r *run) sendChangedSchemas(ctx context.Context) error {
+	for _, p := range r.foreign.early {
+		line := r.foreign.lines[p]
+		answer, err := r.to.ReplacePredicate(ctx, r.foreign.inPlaceOf(p))
+		if err != nil {
+			return fmt.Errorf("line %d: %w", line, err)
+		}
+
+		r.sentEarly[line] = true
+		r.countStored(answer.Status)
+	}
+	return nil
+}
+
+// checkOtherSources fails if following the file's schemas would change a value from a source that the file does not have.
+func (r *run) checkOtherSources(ctx context.Context) error {
+	return schemacheck.Foreign(ctx, r.to, r.foreign.schemas, slices.Collect(maps.Keys(r.decisions.firstClaims)))
 }
 
 func mayDescribe(ctx context.Context, to Cluster) (bool, error) {

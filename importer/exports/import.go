@@ -36,7 +36,8 @@ type Cluster interface {
 	RevokeOwnKey(ctx context.Context, r *assertion.Revocation) (*v1.AssertResponse, error)
 	SetGold(ctx context.Context, l *assertion.Label) (*v1.AssertResponse, error)
 	SetSeeds(ctx context.Context, s *assertion.Seeds) (*v1.AssertResponse, error)
-	DescribePredicate(ctx context.Context, p *assertion.Schema) (*v1.AssertResponse, error)
+	ReplacePredicate(ctx context.Context, p *assertion.Schema) (*v1.AssertResponse, error)
+	Export(ctx context.Context, q client.ExportQuery) (io.ReadCloser, error)
 	Restore(ctx context.Context, records [][]byte) (*v1.RestoreResponse, error)
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
 	RejectClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
@@ -104,12 +105,10 @@ func Signed(ctx context.Context, in io.Reader, to Cluster, o SignedOptions) (_ S
 	if err != nil {
 		return SignedSummary{}, err
 	}
-	if !file.followsFile() {
-		if err := r.protect(ctx, verified); err != nil {
-			return SignedSummary{}, fmt.Errorf("nothing was stored: %w", err)
-		}
+	if err := r.protect(ctx); err != nil {
+		return SignedSummary{}, fmt.Errorf("nothing was stored: %w", r.explainConflict(ctx, err))
 	}
-	err = r.sendAll(ctx, verified)
+	err = r.sendAll(ctx)
 	return r.summary, err
 }
 
@@ -159,7 +158,7 @@ func prepare(ctx context.Context, file *contents, to Cluster, o SignedOptions) (
 			return nil, err
 		}
 	}
-	changed, err := changedSince(ctx, file.header, to)
+	changed, err := file.compareLogs(ctx, to)
 	if err != nil {
 		return nil, err
 	}
@@ -181,7 +180,7 @@ func prepare(ctx context.Context, file *contents, to Cluster, o SignedOptions) (
 	return r, nil
 }
 
-func (r *run) sendAll(ctx context.Context, verified *spool) error {
+func (r *run) sendAll(ctx context.Context) error {
 	ctx = client.WithoutHints(ctx)
 	if !r.options.NoVouch {
 		ctx = client.Vouch(ctx)
@@ -190,7 +189,10 @@ func (r *run) sendAll(ctx context.Context, verified *spool) error {
 	if err := r.sendErasures(ctx); err != nil {
 		return err
 	}
-	if err := verified.each(func(records []export.Record) error { return r.sendPart(ctx, records) }); err != nil {
+	if err := r.sendChangedSchemas(ctx); err != nil {
+		return err
+	}
+	if err := r.verified.each(func(records []export.Record) error { return r.sendPart(ctx, records) }); err != nil {
 		return err
 	}
 	if err := r.flushClaims(ctx); err != nil {

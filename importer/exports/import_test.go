@@ -128,7 +128,7 @@ func (c *cluster) SetAliases(ctx context.Context, aliases []assertion.Alias) (*v
 	return out, nil
 }
 
-func (c *cluster) DescribePredicate(_ context.Context, p *assertion.Schema) (*v1.AssertResponse, error) {
+func (c *cluster) ReplacePredicate(_ context.Context, p *assertion.Schema) (*v1.AssertResponse, error) {
 	return c.take("predicate " + p.Name)
 }
 

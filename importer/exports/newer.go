@@ -68,12 +68,22 @@ func unsignedIn(e *v1.Event) assertion.Entry {
 	return nil
 }
 
-// changedSince returns the topics on which a cluster has newer records than its own export, or than that of a
-// cluster which it was restored from. It returns none for any other, whose log indexes mean nothing here.
-func changedSince(ctx context.Context, header export.Header, to Cluster) (changed map[topic]bool, _ error) {
-	own, index, err := isOwn(ctx, header, to)
-	if err != nil || !own || index <= header.Index {
+// compareLogs finds out whether the file is the cluster's own, and then returns what has changed since. The log
+// indexes of any other file mean nothing here.
+func (c *contents) compareLogs(ctx context.Context, to Cluster) (changed map[topic]bool, _ error) {
+	own, index, err := isOwn(ctx, c.header, to)
+	if err != nil || !own {
 		return changed, err
+	}
+
+	c.own = true
+	return changedSince(ctx, c.header, to, index)
+}
+
+// changedSince returns the topics on which a cluster at a log index has newer records than its own export.
+func changedSince(ctx context.Context, header export.Header, to Cluster, index uint64) (changed map[topic]bool, err error) {
+	if index <= header.Index {
+		return changed, nil
 	}
 
 	changed, err = topicsAfter(ctx, to, header.Index, header.Index)

@@ -206,7 +206,7 @@ func (r *run) post(ctx context.Context, record *export.Record) (*v1.AssertRespon
 	case *assertion.Seeds:
 		return r.to.SetSeeds(ctx, e)
 	case *assertion.Schema:
-		return r.to.DescribePredicate(client.Verbatim(ctx), r.foreign.inPlaceOf(e))
+		return r.to.ReplacePredicate(client.Verbatim(ctx), r.foreign.inPlaceOf(e))
 	}
 	return nil, fmt.Errorf("an import has no way to store a %s", record.Kind)
 }
@@ -236,7 +236,7 @@ func (r *run) approve(ctx context.Context, line int, review *assertion.Quarantin
 // hide a claim which this cluster has never quarantined.
 func (r *run) reject(ctx context.Context, line int, review *assertion.QuarantineReview) error {
 	claim, err := r.to.Get(ctx, review.Claim, client.Consistency{})
-	missing := errors.Is(err, client.Code(v1.CodeAssertionNotFound)) || errors.Is(err, client.Code(v1.CodeErased))
+	missing := isMissing(err)
 	if err != nil && !missing {
 		return r.refuseOrFail(line, err)
 	}
@@ -251,6 +251,11 @@ func (r *run) reject(ctx context.Context, line int, review *assertion.Quarantine
 	}
 	r.countStored(answer.Status)
 	return nil
+}
+
+// isMissing reports whether an error says that the cluster does not store a claim.
+func isMissing(err error) bool {
+	return errors.Is(err, client.Code(v1.CodeAssertionNotFound)) || errors.Is(err, client.Code(v1.CodeErased))
 }
 
 // sendTombstones sends what an export has left of erased or expired records: tombstones, blocks and horizons.

@@ -6,7 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -196,6 +196,8 @@ type script struct {
 	held []assertion.Hash
 	// acts are the audit events that it was sent, which are not among the requests. Nor are dry runs.
 	acts []v1.Act
+	// exported is its own export of any selection.
+	exported []byte
 
 	mu       sync.Mutex
 	requests []string
@@ -382,8 +384,8 @@ func (s *script) Predicate(_ context.Context, name string, _ client.Consistency)
 	return &v1.Predicate{Name: name}, nil
 }
 
-func (s *script) All(context.Context, client.Query) iter.Seq2[*v1.Assertion, error] {
-	return func(func(*v1.Assertion, error) bool) {}
+func (s *script) Export(context.Context, client.ExportQuery) (io.ReadCloser, error) {
+	return io.NopCloser(bytes.NewReader(s.exported)), nil
 }
 
 func (s *script) CheckSchemas(context.Context, v1.SchemaCheckRequest) (*v1.SchemaCheckResponse, error) {
@@ -442,7 +444,7 @@ func (s *script) SetSeeds(context.Context, *assertion.Seeds) (*v1.AssertResponse
 	return s.request("seeds")
 }
 
-func (s *script) DescribePredicate(context.Context, *assertion.Schema) (*v1.AssertResponse, error) {
+func (s *script) ReplacePredicate(context.Context, *assertion.Schema) (*v1.AssertResponse, error) {
 	return s.request("predicate")
 }
 

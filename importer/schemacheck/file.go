@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/claims/history"
 	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
@@ -28,7 +29,7 @@ type risk struct {
 // NewFile takes the schemas that a file has, and those that will be stored for it, each in the order of the log.
 // It fails if the latter would change what the cluster has.
 func NewFile(ctx context.Context, node Node, theirs, storing []*assertion.Schema) (*File, error) {
-	if err := Stored(ctx, node, v1.SchemaCheckRequest{Schemas: storing, Strict: true}); err != nil {
+	if err := Foreign(ctx, node, storing, nil); err != nil {
 		return nil, err
 	}
 
@@ -98,7 +99,7 @@ func (f *File) checkClaim(ctx context.Context, a *assertion.Assertion) error {
 	case harmed:
 		return r.refuse(a.Subject, a.Object)
 	}
-	return fmt.Errorf("%w: %q changes over time in the file, and has many values here, so its replaced values would count again; %s", ErrChangesValues, r.Name, alignSchemas)
+	return fmt.Errorf("%w: %q changes over time in the file, and has many values here, so its replaced values would count again", ErrChangesValues, r.Name)
 }
 
 func (f *File) checkDecision(ctx context.Context, s *assertion.Settlement) error {
@@ -116,21 +117,15 @@ func (f *File) checkDecision(ctx context.Context, s *assertion.Settlement) error
 	if err != nil {
 		return fmt.Errorf("look for a decision of the file: %w", err)
 	}
-	if slices.ContainsFunc(stored.Decisions, func(d v1.PastDecision) bool { return SameDecision(&d, s) }) {
+	isCopy := func(d v1.PastDecision) bool {
+		return d.Subject == s.Subject && d.Predicate == s.Predicate && history.Repeats(s, &d)
+	}
+	if slices.ContainsFunc(stored.Decisions, isCopy) {
 		return nil
 	}
 	return r.refuse(s.Subject, values[harmed].Value)
 }
 
-// SameDecision reports whether a cluster's decision or reopening is a copy of one in a file.
-func SameDecision(d *v1.PastDecision, s *assertion.Settlement) bool {
-	sameValue := d.Value == s.Value || d.Value != nil && s.Value != nil && *d.Value == *s.Value
-	return sameValue && d.Subject == s.Subject && d.Predicate == s.Predicate && d.Denied == s.Denied && slices.Equal(d.Also, s.Also) &&
-		d.ValidUntil == s.ValidUntil && d.Reason == s.Reason && d.By == s.By
-}
-
-const alignSchemas = "give the predicate the same schema in both databases, or another name in one of them"
-
 func (r risk) refuse(subject string, v assertion.ObjectValue) error {
-	return fmt.Errorf("%w: in the file, %s by this cluster's schema; %s", ErrChangesValues, r.Harm(subject, v), alignSchemas)
+	return fmt.Errorf("%w: in the file, %s by this cluster's schema", ErrChangesValues, r.Harm(subject, v))
 }

@@ -3,7 +3,6 @@ package schemacheck_test
 import (
 	"context"
 	"errors"
-	"iter"
 	"net/http"
 	"reflect"
 	"testing"
@@ -14,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/importer/schemacheck"
 )
 
-// oldNode is a node of version 0.10 with one schema, which may be nil. Its one claim is a plain number.
+// oldNode is a node of version 0.10 with one schema, which may be nil.
 type oldNode struct {
 	schemacheck.Node
 	schema *assertion.Schema
@@ -36,12 +35,6 @@ func (n oldNode) Predicate(_ context.Context, name string, _ client.Consistency)
 
 func (oldNode) CheckSchemas(context.Context, v1.SchemaCheckRequest) (*v1.SchemaCheckResponse, error) {
 	return nil, notFound(v1.CodeRouteNotFound)
-}
-
-func (oldNode) All(_ context.Context, q client.Query) iter.Seq2[*v1.Assertion, error] {
-	return func(yield func(*v1.Assertion, error) bool) {
-		yield(&v1.Assertion{Subject: "pan", Predicate: q.Predicate, Object: assertion.Number(1.2), SourceHash: assertion.Hash{1}, LogIndex: 9}, nil)
-	}
 }
 
 func (n oldNode) Get(context.Context, assertion.Hash, client.Consistency) (*v1.AssertionDetail, error) {
@@ -116,27 +109,16 @@ func TestWhichValuesOfAFileAreRefused(t *testing.T) {
 	}
 }
 
-func TestTheClaimsOfAnOlderNodeAreCheckedHere(t *testing.T) {
+func TestAnOlderNodeGetsOnlySchemasThatCanHarmNoValue(t *testing.T) {
 	for _, c := range []struct {
 		ours, next string
-		except     []assertion.Hash
 		refused    bool
-	}{{ours: number, next: kg}, {ours: kg, next: g, refused: true}, {ours: kg, next: g, except: []assertion.Hash{{1}}}} {
-		req := v1.SchemaCheckRequest{Schemas: []*assertion.Schema{schema(t, c.next)}, Strict: true, ExceptSources: c.except}
-		if err := schemacheck.Stored(t.Context(), oldNode{schema: schema(t, c.ours)}, req); (err != nil) != c.refused {
+	}{{next: kg}, {next: many}, {ours: kg, next: kg + `,"tolerance":"1"`}, {ours: kg, next: g, refused: true}, {ours: changes, next: many, refused: true}} {
+		req := v1.SchemaCheckRequest{Schemas: []*assertion.Schema{schema(t, c.next)}, Strict: true}
+
+		err := schemacheck.Stored(t.Context(), oldNode{schema: schema(t, c.ours)}, req)
+		if (err != nil) != c.refused || errors.Is(err, client.Code(v1.CodeRouteNotFound)) != c.refused {
 			t.Errorf("%+v: got %v", c, err)
-		}
-	}
-}
-
-func TestADecisionWithAnotherEndIsNoCopy(t *testing.T) {
-	const end = 4_000_000_000
-	inFile := &assertion.Settlement{Subject: "pan", Predicate: "p", Value: new(assertion.Number(1)), ValidUntil: end}
-
-	for stored, want := range map[uint64]bool{end: true, end + 1: false, 0: false} {
-		own := &v1.PastDecision{Subject: "pan", Predicate: "p", Value: inFile.Value, ValidUntil: stored}
-		if got := schemacheck.SameDecision(own, inFile); got != want {
-			t.Errorf("with the end %d, it is a copy: %t", stored, got)
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/importer/restoring"
+	"github.com/stemedb/stemedb/importer/schemacheck"
 	"github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/expiry"
@@ -150,7 +151,11 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	defer func() { err = errors.Join(err, view.Close()) }()
 
 	if view.ClusterID() != cluster.ClusterID { // what a cluster has changed since its own backup was meant for all of it
-		if err := r.planSchemas(ctx, db, view); err != nil {
+		err := r.planSchemas(ctx, db, view)
+		if errors.Is(err, schemacheck.ErrChangesValues) {
+			return fmt.Errorf("nothing was added: %w; signed claims cannot be converted, so give the backup a database of its own, with stemedb restore", err)
+		}
+		if err != nil {
 			return fmt.Errorf("nothing was added: %w", err)
 		}
 	}

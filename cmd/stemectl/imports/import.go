@@ -94,7 +94,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		if f.isEdition {
 			return shell.Usage(errors.New("--edition takes a table, but this file is an export"))
 		}
-		return f.signed(a, cmd, file)
+		return f.signed(a, cmd, file, path)
 	}
 	if f.mirror || f.keepErased {
 		return shell.Usage(errors.New("--mirror and --keep-erased take an export, but this file is a table"))

@@ -14,12 +14,11 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/importer"
 	"github.com/stemedb/stemedb/importer/exports"
-	"github.com/stemedb/stemedb/importer/schemacheck"
 	"github.com/stemedb/stemedb/importer/table"
 )
 
 // signed takes in an export. It is verified as a whole before anything is sent.
-func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) error {
+func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File, path string) error {
 	var alien []string
 	cmd.Flags().Visit(func(given *pflag.Flag) {
 		if !slices.Contains([]string{"batch", "workers", "resume", "member", "dry-run", "no-vouch", "ignore-quota", "yes", "mirror", "keep-erased"}, given.Name) && cmd.Root().PersistentFlags().Lookup(given.Name) == nil {
@@ -63,8 +62,8 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 	if errors.Is(err, errRemovalsNotConfirmed) || errors.Is(err, exports.ErrMissesErasures) {
 		return err
 	}
-	if errors.Is(err, schemacheck.ErrChangesValues) {
-		return fmt.Errorf("%w; or, if this cluster is only a copy of the export's database, add --mirror, which takes over its schemas, decisions and erasures", err)
+	if conflict, ok := errors.AsType[*exports.SchemaConflict](err); ok {
+		return fmt.Errorf("%w\n%s", err, adviseOnConflict(a, path, conflict))
 	}
 	if err != nil {
 		return fmt.Errorf("%w (importing again adds only what is missing)", err)

@@ -1,0 +1,100 @@
+package exports
+
+import (
+	"context"
+	"crypto/subtle"
+	"fmt"
+
+	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// A whole export by subject or predicate shows an erasure only by the claims that it lacks. The next such file is
+// accepted if it still has all claims of the last one, which a recorded digest tells. That lets a partner's file pass,
+// beside which the cluster has claims of its own. It is also accepted if it has all claims that the cluster has on that selection.
+
+// checkSelection fails if the cluster may keep claims that the file's database has erased since the last import.
+// It returns the digest to record for the file, which is empty if that of a later file is recorded.
+func checkSelection(ctx context.Context, file *contents, to Cluster, last lastImport) (digest string, _ error) {
+	if file.header.Index <= last.digestIndex {
+		return "", nil
+	}
+
+	then, now, err := claimsDigests(file, last.digestIndex)
+	if err != nil {
+		return "", err
+	}
+	lostNone := last.digestIndex >= last.index && then == last.digest
+	if last.index == 0 || lostNone {
+		return now, nil
+	}
+
+	hasMore, err := hasOtherClaims(ctx, file, to)
+	if err != nil {
+		return "", fmt.Errorf("compare the export with the cluster's claims on its selection: %w", err)
+	}
+	if hasMore {
+		return "", fmt.Errorf("%w, so nothing was changed: it stores claims that this export by subject or predicate lacks, and only one with --since "+
+			"says whether they were erased; export again with --since %d, or add --keep-erased to erase nothing", ErrMissesErasures, last.index)
+	}
+	return now, nil
+}
+
+// claimsDigests returns the digests of the claims that a file's selection had at an earlier log index, and at the file's own.
+// A claim joins a selection when it is stored, or else when it is approved.
+func claimsDigests(file *contents, earlier uint64) (then, now string, _ error) {
+	var before, all assertion.Hash
+	err := file.eachClaim(func(r *export.Record) {
+		joined := max(r.Commit.Index, file.approvedAt[r.Hash])
+		if joined <= earlier {
+			subtle.XORBytes(before[:], before[:], r.Hash[:])
+		}
+		if joined <= file.header.Index {
+			subtle.XORBytes(all[:], all[:], r.Hash[:])
+		}
+	})
+	return before.String(), all.String(), err
+}
+
+// hasOtherClaims reports whether the cluster has claims on a file's selection that the file lacks. It asks for an
+// export too, because no query selects under all names.
+func hasOtherClaims(ctx context.Context, file *contents, to Cluster) (bool, error) {
+	selection := selectionOf(file.header)
+	stream, err := to.Export(ctx, client.ExportQuery{Subject: selection.Subject, Predicate: selection.Predicate})
+	if err != nil {
+		return false, err
+	}
+	defer stream.Close()
+
+	stored := map[assertion.Hash]bool{}
+	report, err := export.Read(stream, export.Options{Trusted: true, Each: func(records []export.Record, _ int) error {
+		for i := range records {
+			if records[i].Kind == assertion.KindAssertion {
+				stored[records[i].Hash] = true
+			}
+		}
+		return nil
+	}})
+	if err == nil {
+		err = report.Err()
+	}
+	if err != nil {
+		return false, err
+	}
+
+	err = file.eachClaim(func(r *export.Record) { delete(stored, r.Hash) })
+	hasHidden := report.Header.LeftOut != export.LeftOut{}
+	return len(stored) > 0 || hasHidden, err
+}
+
+func (c *contents) eachClaim(visit func(*export.Record)) error {
+	return c.verified.each(func(records []export.Record) error {
+		for i := range records {
+			if records[i].Kind == assertion.KindAssertion {
+				visit(&records[i])
+			}
+		}
+		return nil
+	})
+}
