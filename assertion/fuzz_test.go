@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"testing"
 
@@ -251,6 +252,25 @@ func FuzzDecodeAdmitted(f *testing.F) {
 		}
 		if again := append(appendAdmission(beginRecord(256), &a), entry...); !bytes.Equal(again, b) {
 			t.Fatalf("%x is written as %x", b, again)
+		}
+	})
+}
+
+// The reader has a grammar of its own, which must be that of the standard library.
+func FuzzJSONGrammar(f *testing.F) {
+	for _, text := range []string{
+		` {"a":[1,-0.5e+3,true,null],"a":"\ud83d\ude00\/"} `, `[01]`, `[1.]`, `[1,]`, `{"a" 1}`, `"\ud800"`, `"\udc00\ud800"`,
+		"\"\xff\"", "\"\n\"", `"\u+123"`, `nulls`, `NaN`, `1 2`, `[[{}]]`, ``,
+	} {
+		f.Add([]byte(text))
+	}
+
+	f.Fuzz(func(t *testing.T, text []byte) {
+		const depth = 10_000 // as in jsontext
+		err := decodeWithin(text, len(text), func(r *jsonReader) error { return r.skip(depth) })
+		valid := jsontext.Value(text).IsValid(jsontext.AllowDuplicateNames(true))
+		if valid != (err == nil) {
+			t.Fatalf("%q is valid: %t, but the reader says %v", text, valid, err)
 		}
 	})
 }

@@ -2,13 +2,12 @@ package assertion
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"strconv"
 	"unicode/utf16"
 	"unicode/utf8"
-
-	"github.com/gowebpki/jcs"
 )
 
 // jsonReader reads RFC 8259 JSON and refuses what encoding/json lets pass and a
@@ -16,11 +15,14 @@ import (
 // UTF-8 and lone surrogates (which encoding/json replaces, so that the signer
 // would have signed another text). Its caller walks the value; it never builds
 // a tree and never recurses but in skip, which is bounded.
+//
+// Every write passes through it. On a jsontext.Decoder, reading and checking a claim took 5 to 20 % more
+// CPU time, so it has a grammar of its own. A fuzz test compares the two.
 type jsonReader struct {
 	b []byte
 	i int
-	// exactIntegers refuses integers that a double would round silently.
-	exactIntegers bool
+	// onlyDoubles makes skip refuse the numbers that RFC 8785 form would change silently; see checkDouble.
+	onlyDoubles bool
 }
 
 func (r *jsonReader) fault(format string, args ...any) error {
@@ -375,28 +377,30 @@ func (r *jsonReader) skip(depth int) error {
 	if err != nil {
 		return err
 	}
-	if r.exactIntegers && !exactInteger(text) {
-		return &Error{Code: CodeInvalidJSON,
-			Detail: fmt.Sprintf("the integer %s loses digits in a double", quoted(string(text))), Fix: "send it as a string"}
+	if r.onlyDoubles {
+		return checkDouble(text)
 	}
 	return nil
 }
 
-// exactInteger reports whether a number keeps its digits in RFC 8785 form.
-// Numbers with a fraction or an exponent are measurements and may be rounded;
-// long integers are mostly identifiers and may not.
-func exactInteger(text []byte) bool {
+// checkDouble refuses a number that is beyond the range of a double, which jsontext would replace by the
+// largest one. It also refuses an integer that loses digits in RFC 8785 form. Numbers with a fraction or an
+// exponent are measurements and may be rounded; long integers are mostly identifiers and may not.
+func checkDouble(text []byte) error {
 	const safeDigits = 15 // every integer of so many digits is a double
-	if len(text) <= safeDigits || bytes.ContainsAny(text, ".eE") {
-		return true
+	isInteger := !bytes.ContainsAny(text, ".eE")
+	if isInteger && len(text) <= safeDigits {
+		return nil
 	}
+
 	f, err := strconv.ParseFloat(string(text), 64)
-	if err != nil {
-		return false
+	if isInteger && (err != nil || !bytes.Equal(jsontext.AppendFloat(nil, f, 64), text)) {
+		return &Error{Code: CodeInvalidJSON,
+			Detail: fmt.Sprintf("the integer %s loses digits in a double", quoted(string(text))), Fix: "send it as a string"}
 	}
-	canonical, err := jcs.NumberToJSON(f)
 	if err != nil {
-		return false
+		return &Error{Code: CodeInvalidJSON,
+			Detail: fmt.Sprintf("the number %s is beyond the range of a double", quoted(string(text))), Fix: "send it as a string"}
 	}
-	return canonical == string(text)
+	return nil
 }

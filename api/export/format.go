@@ -3,10 +3,9 @@ package export
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"slices"
-
-	"github.com/gowebpki/jcs"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -266,8 +265,8 @@ func (c *content) add(x *lthash.Expander, r *Record, record json.RawMessage) err
 		for _, agent := range assertion.Signers(e) { // of a succession or revocation
 			signedBy(agent)
 		}
-		canonical, err := jcs.Transform(record)
-		if err != nil {
+		canonical := jsontext.Value(record).Clone()
+		if err := canonical.Canonicalize(); err != nil {
 			return fmt.Errorf("canonical form of a %s: %w", r.Kind, err)
 		}
 		element(r.Kind.String(), canonical)

@@ -2,12 +2,12 @@ package receipt
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
 
-	"github.com/gowebpki/jcs"
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -66,5 +66,10 @@ func canonicalJSON(v any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return jcs.Transform(raw)
+
+	canonical := jsontext.Value(raw)
+	if err := canonical.Canonicalize(); err != nil {
+		return nil, err
+	}
+	return canonical, nil
 }
