@@ -1,7 +1,9 @@
 package bodies
 
 import (
+	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"iter"
 )
 
@@ -22,42 +24,45 @@ func CountValues(text []byte) (n int) {
 }
 
 // Fields yields the name of each field of a JSON object, and its number of items, which is 0 unless it
-// is a list. It takes no memory in proportion to the text, and does not check that the text is valid.
+// is a list. It takes no memory in proportion to the text, and ends where the text is no longer JSON.
 func Fields(object []byte) iter.Seq2[string, int] {
 	return func(yield func(string, int) bool) {
-		var (
-			name  []byte // of the field that is being read, with its quotes
-			depth int
-			items int
-			list  bool
-		)
-		for i := 0; i < len(object); i++ {
-			c := object[i]
-			if list && depth == 2 && items == 0 && c > ' ' && c != ']' {
-				items = 1
+		d := jsontext.NewDecoder(bytes.NewBuffer(object), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+		if first, err := d.ReadToken(); err != nil || first.Kind() != '{' {
+			return
+		}
+
+		for d.PeekKind() == '"' {
+			quoted, err := d.ReadValue()
+			if err != nil {
+				return
 			}
-			switch {
-			case c == '"':
-				start := i
-				i = stringEnd(object, i)
-				if depth == 1 && name == nil {
-					name = object[start:min(i+1, len(object))]
-				}
-			case c == '{' || c == '[':
-				depth++
-				list = list || depth == 2 && c == '['
-			case c == ',' && depth == 2 && list:
-				items++
-			case (c == ',' || c == '}') && depth == 1:
-				if name != nil && !yield(unquote(name), items) || c == '}' {
-					return
-				}
-				name, items, list = nil, 0, false
-			case c == '}' || c == ']':
-				depth--
+			name := unquote(quoted)
+
+			items, err := countItems(d)
+			if err != nil || !yield(name, items) {
+				return
 			}
 		}
 	}
+}
+
+// countItems reads the next value, and counts its items if it is a list.
+func countItems(d *jsontext.Decoder) (items int, _ error) {
+	if d.PeekKind() != '[' {
+		return 0, d.SkipValue()
+	}
+
+	_, err := d.ReadToken()
+	for ; err == nil && d.PeekKind() != ']'; items++ {
+		err = d.SkipValue()
+	}
+	if err != nil {
+		return 0, err
+	}
+
+	_, err = d.ReadToken()
+	return items, err
 }
 
 // stringEnd returns the position of the quote that ends the string at start, or the length of the text.
