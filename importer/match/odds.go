@@ -2,10 +2,23 @@ package match
 
 import (
 	"cmp"
-
 	"math"
 	"slices"
 )
+
+// This file estimates how likely two similar records are to be one thing. Take a pair with the similarity 0.8:
+//
+//  1. Its crowd is how similar each record is to the others in its partner's source, say 0.4. Half of that is
+//     discounted, which gives the strength (0.8 - 0.2) / (1 - 0.2) = 0.75, or the level 75.
+//  2. Two records of a source without duplicates are strangers, which are known to be different things. How often
+//     they reach that level tells how many pairs of the two sources reach it by chance.
+//  3. The pairs beyond that number, less a margin for the error of the counts, are taken to be right. A prior
+//     belief, which depends only on the strength, is added with the weight of two pairs.
+//
+//	pairs near the level 75    expected by chance    chance of each
+//	16                         1                     0.92
+//	16                         12                    0.13
+//	not counted                not known             0.93, the prior belief
 
 const (
 	// tie is the difference in strength within which nobody can tell which of two partners is the right one.
@@ -16,9 +29,24 @@ const (
 	levels, blur = 100, 8
 	// weakest is the strength below which a pair is not looked at.
 	weakest = 0.15
+	// crowdDiscount is the share of a pair's crowd that is taken off its similarity.
+	crowdDiscount = 0.5
+	// strangerRank says which nearest record of a source is taken for a stranger, if nearer ones may be duplicates.
+	strangerRank = 3
+
 	// Where there are too few pairs to count, a pair of the strength evenOdds is as likely right as wrong. That
-	// belief counts as much as priorPairs pairs.
-	evenOdds, priorPairs = 0.57, 2
+	// belief counts as much as priorPairs pairs. Its odds grow by the factor e for each priorStep of strength.
+	evenOdds, priorPairs, priorStep = 0.57, 2, 0.07
+	// An excess of pairs over chance counts in full only once it reaches this share of those that chance explains.
+	fullExcessShare = 0.6
+	// emptyLevelWeight is added to the pairs of each level, so that levels without any have a mean too.
+	emptyLevelWeight = 1e-6
+
+	// usualMargin keeps the logarithm of a usual similarity away from minus infinity, and from 0.
+	usualMargin = 0.01
+	// The strengths of strangers are raised to a power, which grows with the style of their source by
+	// stylePowerSlope, from 1 up to maxStylePower.
+	stylePowerSlope, maxStylePower = 1.5, 2
 )
 
 // candidate is a pair of records that may be one thing.
@@ -59,14 +87,20 @@ func (m *matcher) candidates(g *groups) []candidate {
 			}
 			sources := [2]int32{m.sourceOf[a], m.sourceOf[b]}
 			strangers := sources[0] == sources[1] && !m.sources[sources[0]].duplicates
-			if joined := g.root(a) == g.root(b); strangers && joined || !strangers && !joined && !g.compatible(a, b) {
+			joined := g.root(a) == g.root(b)
+			noLongerStrangers := strangers && joined
+			cannotJoin := !strangers && !joined && !g.compatible(a, b)
+			if noLongerStrangers || cannotJoin {
 				continue
 			}
+
 			crowd := (m.crowd(a, b) + m.crowd(b, a)) / 2
 			if m.sources[sources[0]].duplicates && m.sources[sources[1]].duplicates {
 				crowd = min(crowd, usual[sources]) // it may consist of duplicates
 			}
-			if strength := (n.score - crowd/2) / (1 - crowd/2); strength > weakest {
+
+			discount := crowd * crowdDiscount
+			if strength := (n.score - discount) / (1 - discount); strength > weakest {
 				c := candidate{a: a, b: b, similarity: n.score, strength: strength}
 				if m.wereJoined(a, b) {
 					c.bonus = loyalty
@@ -107,7 +141,7 @@ func (m *matcher) crowd(a, partner int32) float32 {
 	}
 	scores = append(scores, 0, 0, 0)
 	if m.sources[m.sourceOf[partner]].duplicates { // the nearest may be right too
-		return scores[2]
+		return scores[strangerRank-1]
 	}
 	return (scores[0] + scores[1]) / 2
 }
@@ -122,7 +156,7 @@ func (m *matcher) usual() map[[2]int32]float32 {
 			if k > 0 && n.source != r.neighbours[k-1].source {
 				rank = 1
 			}
-			if rank == 3 {
+			if rank == strangerRank {
 				usual[[2]int32{r.source, n.source}] += n.score / float32(m.sources[r.source].size)
 			}
 		}
@@ -169,8 +203,9 @@ func (m *matcher) fitsBoth(winner, rival candidate) bool {
 		winner.a, winner.b, rival.b = winner.b, winner.a, rival.a
 	}
 	shared, first, second := &m.records[winner.a], &m.records[winner.b], &m.records[rival.b]
-	fits := winner.bonus == 0 && shared.source != first.source && m.vaguer(shared, first) && m.vaguer(shared, second) &&
-		m.withNumbers(shared, first, 1)-m.withNumbers(shared, second, 1) <= tie
+	isNewPair := winner.bonus == 0 && shared.source != first.source
+	vaguerThanBoth := isNewPair && m.vaguer(shared, first) && m.vaguer(shared, second)
+	fits := vaguerThanBoth && m.withNumbers(shared, first, 1)-m.withNumbers(shared, second, 1) <= tie
 	shared.vague = shared.vague || fits
 	return fits
 }
@@ -196,10 +231,8 @@ func (m *matcher) chances(between map[[2]int32][]candidate, usual map[[2]int32]f
 	for _, s := range sources {
 		if !m.sources[s].duplicates {
 			calibrated = true
-			// Records of one source also share its style, which makes them more alike than strangers from two sources.
 			other := sources[0] + sources[1] - s
-			style := math.Log(float64(usual[[2]int32{other, s}])+0.01) / math.Log(min(0.99, float64(usual[[2]int32{s, s}])+0.01))
-			power := min(max(1, 1.5*style-0.5), 2)
+			power := stylePower(usual[[2]int32{other, s}], usual[[2]int32{s, s}])
 			counts, free := countByLevel(between[[2]int32{s, s}], power), float64(m.sources[s].size)
 			for level := levels; level >= 0; level-- {
 				strangers[level], possible[level] = strangers[level]+counts[level], possible[level]+free*(free-1)/2
@@ -223,13 +256,30 @@ func (m *matcher) chances(between map[[2]int32][]candidate, usual map[[2]int32]f
 			share := 1 - math.Abs(float64(near-level))/float64(blur+1)
 			seen, random = seen+share*found[near], random+share*expected[near]
 		}
-		prior := 1 / (1 + math.Exp((evenOdds-float64(level)/levels)/0.07))
-		// A small excess over chance may be an error of these counts, even among many pairs.
-		excess := seen - 1 - random - math.Sqrt(seen)/2
-		right := max(0, min(excess, 2*excess-0.6*random)) + priorPairs*prior
-		chances[level], weights[level] = right/(right+random+priorPairs*(1-prior)), found[level]+1e-6
+		chances[level], weights[level] = chanceAt(level, seen, random), found[level]+emptyLevelWeight
 	}
 	return rising(chances, weights)
+}
+
+// stylePower is the power that lowers the strengths of a source's strangers. Its records share its style, which makes
+// them more alike than strangers from two sources. across and within are the usual similarities of both kinds.
+func stylePower(across, within float32) float64 {
+	style := math.Log(float64(across)+usualMargin) / math.Log(min(1-usualMargin, float64(within)+usualMargin))
+	return min(max(1, stylePowerSlope*style-(stylePowerSlope-1)), maxStylePower)
+}
+
+// chanceAt is the probability for a pair at a level, near which seen pairs were found and random were expected.
+func chanceAt(level int, seen, random float64) float64 {
+	prior := 1 / (1 + math.Exp((evenOdds-float64(level)/levels)/priorStep))
+
+	const ownPair = 1 // which is no evidence for itself
+	countingError := math.Sqrt(seen) / 2
+	excess := seen - ownPair - random - countingError
+
+	// A small excess over chance may be an error of these counts, even among many pairs.
+	believed := max(0, min(excess, 2*excess-fullExcessShare*random))
+	right := believed + priorPairs*prior
+	return right / (right + random + priorPairs*(1-prior))
 }
 
 // rising replaces each run of values that falls by its weighted mean, so that a stronger pair is never less likely.
