@@ -220,7 +220,8 @@ func (c *Client) sendThroughWindow(ctx context.Context, at int, k call, out any)
 
 // isNodeOverloaded is false for the refusal of a heavy read, which leaves the node room for other requests.
 func isNodeOverloaded(refusal *Error) bool {
-	return refusal.Code == v1.CodeOverloaded && !strings.Contains(refusal.Detail, v1.HeavyReads)
+	heavy := refusal.HeavyRead || strings.Contains(refusal.Detail, v1.HeavyReads) // a node of 0.10 says it only in words
+	return refusal.Code == v1.CodeOverloaded && !heavy
 }
 
 func notSent(ctx context.Context, endpoint string) error {

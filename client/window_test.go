@@ -84,15 +84,16 @@ func TestAClientSendsLittleMoreThanANodeServes(t *testing.T) {
 }
 
 func TestOnlyTheOverloadOfANodeNarrowsItsWindow(t *testing.T) {
-	for detail, want := range map[string]time.Duration{
-		"other heavy reads hold 30 of the 32 MiB": 100 * time.Millisecond,
-		"it lacks CPU time":                       500 * time.Millisecond, // one after the other
+	for refusal, want := range map[*v1.Problem]time.Duration{
+		{Code: v1.CodeOverloaded, Detail: "it is busy", HeavyRead: true}:   100 * time.Millisecond,
+		{Code: v1.CodeOverloaded, Detail: "other heavy reads hold 30 MiB"}: 100 * time.Millisecond, // from a node of 0.10
+		{Code: v1.CodeOverloaded, Detail: "it lacks CPU time"}:             500 * time.Millisecond, // one after the other
 	} {
 		on(t, func(t *testing.T, w *network, c *Client) {
 			w.serve("a", func(w http.ResponseWriter, r *http.Request) {
 				if r.URL.Query().Has("subject") {
 					w.WriteHeader(http.StatusServiceUnavailable)
-					_ = json.NewEncoder(w).Encode(v1.Problem{Code: v1.CodeOverloaded, Detail: detail})
+					_ = json.NewEncoder(w).Encode(refusal)
 					return
 				}
 				soundAfter(100*time.Millisecond)(w, r)
@@ -104,7 +105,7 @@ func TestOnlyTheOverloadOfANodeNarrowsItsWindow(t *testing.T) {
 
 			began := time.Now()
 			if failed := inParallel(5, 1, queryWithin(t, c, time.Minute)); failed > 0 || time.Since(began) != want {
-				t.Errorf("after %q, %d calls failed, and all took %s", detail, failed, time.Since(began))
+				t.Errorf("after %q, %d calls failed, and all took %s", refusal.Detail, failed, time.Since(began))
 			}
 		})
 	}

@@ -38,7 +38,7 @@ func (s *Server) problem(c *call, f *fault.Error) *v1.Problem {
 	return &v1.Problem{
 		Type: "/docs#" + k.code, Title: k.title, Status: k.status, Detail: f.Detail, Instance: c.Request().URL.Path,
 		Code: k.code, Field: f.Field, Fix: f.Fix, RequestID: c.id, TraceID: traceID(c), Checks: f.Checks, Work: f.Work,
-		DidYouMean: f.DidYouMean, Decision: f.Decision, Questions: f.Questions, Lines: f.Lines, HistoryExpired: f.Horizon,
+		DidYouMean: f.DidYouMean, Decision: f.Decision, Questions: f.Questions, Lines: f.Lines, HistoryExpired: f.Horizon, HeavyRead: f.HeavyRead,
 	}
 }
 

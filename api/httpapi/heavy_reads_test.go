@@ -45,7 +45,8 @@ func TestASenderWithUnreadTablesKeepsOutOnlyItsOwnHeavyReads(t *testing.T) {
 	for _, target := range heavy {
 		asking.Go(func() {
 			if w := f.get(target); w.Code != http.StatusServiceUnavailable || w.Header().Get("Retry-After") == "" ||
-				!strings.Contains(w.Body.String(), v1.CodeOverloaded) || strings.Contains(w.Body.String(), "writes") {
+				!strings.Contains(w.Body.String(), v1.CodeOverloaded) || strings.Contains(w.Body.String(), "writes") ||
+				!strings.Contains(w.Body.String(), `"heavy_read":true`) {
 				t.Errorf("%s: %d %s", target, w.Code, w.Body)
 			}
 		})

@@ -104,6 +104,6 @@ const (
 	CodeInternal     = "internal"
 )
 
-// HeavyReads is in the detail of each CodeOverloaded that concerns only heavy reads, and of no other. The SDKs go by
-// it, also with nodes of earlier versions.
+// HeavyReads is in the detail of each Problem that has HeavyRead. The nodes and SDKs of 0.10 lack that field,
+// and go by these words.
 const HeavyReads = "heavy reads"

@@ -30,6 +30,8 @@ type Problem struct {
 	RequestID string `json:"request_id"`
 	// TraceID names the W3C trace of the request. It is absent if the request has none.
 	TraceID string `json:"trace_id,omitempty"`
+	// HeavyRead says that a node is overloaded only for heavy reads, and has room for other requests.
+	HeavyRead bool `json:"heavy_read,omitempty"`
 	// Checks are the conditions of readiness that a node does not meet. Only /readyz has them.
 	Checks []Check `json:"checks,omitempty"`
 	// Work is the proof of work that the request needs.

@@ -16,6 +16,7 @@ type Error struct {
 	Code, Field, Detail, Fix string
 	// RetryAfter, in seconds, replaces the wait that is usual for the code.
 	RetryAfter int
+	HeavyRead  bool
 	Checks     []v1.Check
 	Work       *v1.WorkDemand
 	DidYouMean []v1.Suggestion

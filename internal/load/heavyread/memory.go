@@ -148,9 +148,8 @@ func (p *Pool) reserve(x *slot, change int64) error {
 			Fix:    "narrow the read by a filter or a limit, ask for the current answer without a receipt, or give the node more memory"}}
 	}
 	if p.reserved+wanted > p.budget {
-		return CrowdedError{&fault.Error{Code: v1.CodeOverloaded,
-			Detail: fmt.Sprintf("other heavy reads hold %d of the %d MiB of memory that this node allows for their data", p.reserved>>20, p.budget>>20),
-			Fix:    "wait for Retry-After, send fewer heavy reads at once, or ask another node"}}
+		detail := fmt.Sprintf("other heavy reads hold %d of the %d MiB of memory that this node allows for their data", p.reserved>>20, p.budget>>20)
+		return CrowdedError{refusal(detail, "wait for Retry-After, send fewer heavy reads at once, or ask another node")}
 	}
 
 	x.reserved = wanted

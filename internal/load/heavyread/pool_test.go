@@ -31,7 +31,12 @@ func bubble(t *testing.T, processors int, test func(*testing.T, *Pool)) {
 
 // overloaded reports whether an error is a refusal that the SDKs can tell from that of an overloaded node.
 func overloaded(err error) bool {
-	return err != nil && fault.Of(err).Code == v1.CodeOverloaded && strings.Contains(fault.Of(err).Detail, v1.HeavyReads)
+	if err == nil {
+		return false
+	}
+
+	f := fault.Of(err)
+	return f.Code == v1.CodeOverloaded && f.HeavyRead && strings.Contains(f.Detail, v1.HeavyReads)
 }
 
 // hold begins a read that does nothing until the test ends.

@@ -110,8 +110,13 @@ func (r *Read) OutOfTime() error {
 	if r.slot == nil && r.Pool.taken == 0 || r.slot != nil && r.Pool.taken == 1 && !r.slot.crowded {
 		return nil
 	}
-	return &fault.Error{Code: v1.CodeOverloaded, Detail: "the read had to share this node with other heavy reads, and its time ran out before it had found anything",
-		Fix: "wait for Retry-After, narrow the read, or ask another node"}
+	return refusal("the read had to share this node with other heavy reads, and its time ran out before it had found anything",
+		"wait for Retry-After, narrow the read, or ask another node")
+}
+
+// refusal says that the node has no room for a heavy read. Its detail must contain v1.HeavyReads.
+func refusal(detail, fix string) *fault.Error {
+	return &fault.Error{Code: v1.CodeOverloaded, HeavyRead: true, Detail: detail, Fix: fix}
 }
 
 // Detached returns another Read of the same sender, for work that may outlive the request.

@@ -7,9 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/fault"
 )
 
 const (
@@ -104,8 +101,8 @@ func (p *Pool) enter(ctx context.Context, name string, timed bool) (*slot, error
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return nil, &fault.Error{Code: v1.CodeOverloaded, Fix: "wait for Retry-After, send fewer heavy reads at once, or ask another node",
-		Detail: fmt.Sprintf("this node is answering %d heavy reads, %d of them for %s, and had no place for another", p.taken, x.of.slots, name)}
+	detail := fmt.Sprintf("this node is answering %d heavy reads, %d of them for %s, and had no place for another", p.taken, x.of.slots, name)
+	return nil, refusal(detail, "wait for Retry-After, send fewer heavy reads at once, or ask another node")
 }
 
 // admit hands out the free slots, first to the senders that have fewest.

@@ -175,17 +175,24 @@ def test_a_bulk_load_gets_on_beside_a_flood_of_its_own_client(clock: SimpleNames
         runner.run(flood())
 
 
-@pytest.mark.parametrize(("detail", "narrows"), [("16 heavy reads", False), ("no CPU time", True)])
+@pytest.mark.parametrize(
+    ("members", "narrows"),
+    [
+        ({"detail": "busy", "heavy_read": True}, False),
+        ({"detail": "16 heavy reads"}, False),  # from a node of 0.10
+        ({"detail": "no CPU time"}, True),
+    ],
+)
 def test_only_the_overload_of_a_node_narrows_its_window(
-    fake: FakeNodes, monkeypatch: pytest.MonkeyPatch, detail: str, narrows: bool
+    fake: FakeNodes, monkeypatch: pytest.MonkeyPatch, members: dict[str, object], narrows: bool
 ) -> None:
     for module in "_cluster", "_window":  # a thread really waits
         monkeypatch.setattr(f"stemedb.{module}.time", time)
-    db = Client(fake.play(*[problem(503, "overloaded", detail=detail)] * 2, OK), attempts=1)
+    db = Client(fake.play(*[problem(503, "overloaded", 0, **members)] * 2, OK), attempts=1)
     (window,) = db._core._cluster._windows.values()
 
     for _ in range(2):
-        with pytest.raises(APIError, match=detail):
+        with pytest.raises(APIError, match=str(members["detail"])):
             db.health()
     assert (window.get()._width < 50) == narrows
     assert db.health()["status"] == "ok"

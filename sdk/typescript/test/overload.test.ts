@@ -116,12 +116,13 @@ for (const capacity of [20, 300]) {
   });
 }
 
-for (const [detail, atOnce] of [
-  ["this node is answering 16 heavy reads", 5],
-  ["this node lacks CPU time", 1],
+for (const [problem, atOnce] of [
+  [{ detail: "this node is busy", heavy_read: true }, 5],
+  [{ detail: "this node of 0.10 is answering 16 heavy reads" }, 5],
+  [{ detail: "this node lacks CPU time" }, 1],
 ] as const) {
-  test(`after "${detail}", ${atOnce} of five calls are sent at once`, async (t) => {
-    const refusing: Node = async () => Response.json({ code: "overloaded", detail }, { status: 503 });
+  test(`after "${problem.detail}", ${atOnce} of five calls are sent at once`, async (t) => {
+    const refusing: Node = async () => Response.json({ code: "overloaded", ...problem }, { status: 503 });
     const nodes = [refusing];
     const simulation = simulate(t, nodes, { attempts: 1 });
     assert.deepEqual(await burst(simulation, 1), ["overloaded"]);

@@ -141,7 +141,9 @@ class Window:
 
 def _is_node_overloaded(error: APIError) -> bool:
     """False for the refusal of a heavy read, which leaves the node room for other requests."""
-    return error.code == "overloaded" and "heavy reads" not in error.problem.get("detail", "")
+    # A node of 0.10 says it only in words.
+    heavy = error.problem.get("heavy_read") or "heavy reads" in error.problem.get("detail", "")
+    return error.code == "overloaded" and not heavy
 
 
 def _was_silent(error: BaseException | None) -> bool:

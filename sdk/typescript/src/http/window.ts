@@ -147,7 +147,10 @@ export class RequestWindow {
 
 /** False for the refusal of a heavy read, which leaves the node room for other requests. */
 function isNodeOverloaded(error: unknown): boolean {
-  return error instanceof ApiError && error.code === "overloaded" && !error.problem.detail?.includes("heavy reads");
+  if (!(error instanceof ApiError) || error.code !== "overloaded") return false;
+
+  // A node of 0.10 says it only in words.
+  return !error.problem.heavy_read && !error.problem.detail?.includes("heavy reads");
 }
 
 function notSent(endpoint: string): ApiError {
