@@ -1,11 +1,10 @@
 // Checking the node's plan for a correction, and storing a claim in place of others.
-import type { Client } from "../client.js";
 import { VerificationError } from "../errors.js";
 import { encodeClaim, type SignedClaim } from "../signing/claim.js";
 import type { Signer } from "../signing/key.js";
 import { cosign, signSupersession, unixSeconds } from "../signing/sign.js";
-import type { Schemas } from "../types.js";
-import { hashOf, QuestionNames } from "./question-names.js";
+import type { Body, Schemas } from "../types.js";
+import { hashOf, type NameReader, QuestionNames } from "./question-names.js";
 import type { CallOptions } from "./transport.js";
 
 /** A claim with the name of its source, which is sent but not signed. */
@@ -14,6 +13,17 @@ export type NamedClaim = SignedClaim & { source?: string };
 type Stored = Schemas["AssertResponse"];
 type Change = Schemas["PlannedClaim"];
 type Choices = Omit<Schemas["CorrectRequest"], "agent_id" | "claims">;
+
+/** What a correction needs of a client. */
+interface Corrector extends NameReader {
+  assert(claim: SignedClaim, options?: CallOptions): Promise<Stored>;
+  supersede(supersession: Body<"/v1/supersede">, options?: CallOptions): Promise<Stored>;
+  request(
+    method: "post",
+    path: "/v1/correct/prepare",
+    options: CallOptions & { body: Body<"/v1/correct/prepare"> },
+  ): Promise<Schemas["CorrectResponse"]>;
+}
 
 interface Correction {
   key: Signer;
@@ -41,7 +51,7 @@ const FAULTY = "the node's plan for the correction is faulty, so nothing was sig
 
 /** @throws VerificationError if the node's plan changes what the choices do not leave open */
 export async function planCorrection(
-  client: Client,
+  client: Corrector,
   key: Signer,
   given: readonly NamedClaim[],
   choices: Choices,
@@ -86,7 +96,7 @@ function problemOf(given: NamedClaim | undefined, change: Change, choices: Choic
 
 /** Only named claims may go. If none is named, they must be on the question. */
 async function checkWithdrawn(
-  client: Client,
+  client: Corrector,
   given: NamedClaim,
   { corrects }: Choices,
   withdrawn: readonly Schemas["CorrectedClaim"][],
@@ -113,7 +123,7 @@ async function withMarks(key: Signer, { source, ...claim }: NamedClaim, marks?: 
 
 /** Plans and stores the correction of named claims. One that other keys have signed cannot change. */
 export async function correct(
-  client: Client,
+  client: Corrector,
   correction: Correction,
   choices: Choices,
   options?: CallOptions,
@@ -134,7 +144,7 @@ export async function correct(
 
 /** Stores a claim as it is, and withdraws others with it. It logs no warning. */
 export async function replace(
-  client: Client,
+  client: Corrector,
   { key, claim, targets, reason, wasWrong }: Correction,
   options?: CallOptions,
 ): Promise<Stored> {

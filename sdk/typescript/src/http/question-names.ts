@@ -1,7 +1,13 @@
 // Checking the claims in a node's plan against a question.
-import type { Client } from "../client.js";
 import { ValidationError } from "../errors.js";
 import { encodeClaim } from "../signing/claim.js";
+import type { Answer, Query } from "../types.js";
+
+/** What `QuestionNames` needs of a client. */
+export interface NameReader {
+  skeptic(query: Query<"/v1/skeptic">): Promise<Answer<"/v1/skeptic">>;
+  predicates(query: Query<"/v1/predicates">): Promise<Answer<"/v1/predicates">>;
+}
 
 interface Question {
   subject: string;
@@ -13,7 +19,7 @@ export class QuestionNames {
   readonly #subjects = new Map<string, string[]>();
   readonly #predicates = new Map<string, string[]>();
 
-  constructor(private readonly client: Client) {}
+  constructor(private readonly client: NameReader) {}
 
   /** Another name must be an alias that ordinary reads follow too. */
   async isOn(claim: Question, { subject, predicate }: Question): Promise<boolean> {
