@@ -31,6 +31,45 @@ func AppendCited(hashes []assertion.Hash, response any) []assertion.Hash {
 	return hashes
 }
 
+// CitesAll reports whether a response cites a claim for each value that it shows. A decided value may have none. It
+// is false for the types of response that it does not check.
+func CitesAll(response any) bool {
+	switch body := response.(type) {
+	case *v1.SearchResponse:
+		return body.Context == nil && !slices.ContainsFunc(body.Hits, func(hit v1.SearchHit) bool {
+			hasCitedValue := hit.Value != nil && len(hit.Value.Sources) > 0
+			return !hasCitedValue && isUncited(hit.Answer)
+		})
+	case *v1.FindResponse:
+		return !slices.ContainsFunc(body.Matches, func(match v1.FindMatch) bool {
+			return slices.ContainsFunc(match.Answers, func(answer v1.Answer) bool { return isUncited(&answer) })
+		})
+	case *v1.FollowResponse:
+		return !slices.ContainsFunc(body.Chains, func(chain v1.Chain) bool {
+			return slices.ContainsFunc(chain.Hops, func(hop v1.Hop) bool { return isUncited(hop.Answer) })
+		})
+	case *v1.ConflictsResponse:
+		return !slices.ContainsFunc(body.Questions, func(question v1.ContestedQuestion) bool { return isUncited(question.Answer) })
+	case *v1.PredicatesResponse:
+		return !slices.ContainsFunc(body.Predicates, func(predicate v1.Predicate) bool { return len(predicate.Misfits) > 0 })
+	case *v1.SpellingsResponse:
+		return !slices.ContainsFunc(body.Subjects, func(name v1.Spelling) bool { return name.Label != "" || len(name.Rows) > 0 })
+	case *v1.TextResponse:
+		return body.Replaced == nil
+	}
+	return false
+}
+
+// isUncited reports whether an answer is missing, or shows a value while it cites no claim on its question.
+func isUncited(answer *v1.Answer) bool {
+	if answer == nil {
+		return true
+	}
+
+	hasSources := func(value v1.AnswerValue) bool { return len(value.Sources) > 0 }
+	return len(answer.Shown) > 0 && !slices.ContainsFunc(answer.Shown, hasSources) && !slices.ContainsFunc(answer.Against, hasSources)
+}
+
 // citations are the hashes of the claims that a response cites. A response about many questions has a list for each.
 type citations [][]assertion.Hash
 

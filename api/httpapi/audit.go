@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -74,7 +75,7 @@ func (s *Server) auditQueries(c *call) (err error) {
 	if allNodes {
 		pages, err = s.searchAllNodes(c, search)
 	} else {
-		pages[0], err = log.Search(c.Request().Context(), s.node(), search)
+		pages[0], err = log.Search(c.Request().Context(), s.node(), search, s.reachOf)
 	}
 	if err != nil {
 		return err
@@ -147,6 +148,14 @@ func (s *Server) auditOff() error {
 // with an API key. The caller closes the log after the server has ended.
 func (s *Server) KeepAudit(l *auditlog.Log) { s.audit.Store(l) }
 
+type consoleScanKey struct{}
+
+// MarkScan returns a context whose in-process reads are recorded as scans of the console, whose claims nobody sees.
+// The mark is no header or parameter, so that no reader can pass a read off as a scan.
+func (s *Server) MarkScan(ctx context.Context) context.Context {
+	return context.WithValue(ctx, consoleScanKey{}, true)
+}
+
 // audited reports whether a read is to be recorded: it names an agent or comes
 // with an API key, and the node keeps an audit.
 func (s *Server) audited(c *call) bool {
@@ -161,7 +170,8 @@ func (s *Server) auditRead(c *call, index uint64, level cluster.Level, claims []
 	}
 	record := v1.AuditRecord{
 		Node: s.node(), AskedAt: s.now(), Path: c.Request().URL.Path, Query: auditlog.KeptQuery(c.Request().URL.Path, c.Request().URL.RawQuery),
-		Index: index, Consistency: level.String(), Claims: slices.Clone(claims), RequestID: c.id, FollowedReferences: c.followedReferences,
+		Index: index, Consistency: level.String(), Claims: slices.Clone(claims), RequestID: c.id,
+		CitesAll: c.citesAll, ConsoleScan: c.Request().Context().Value(consoleScanKey{}) != nil, FollowedReferences: c.followedReferences,
 	}
 	who := ""
 	if c.agent != nil {

@@ -98,9 +98,24 @@ func (s *Server) readFilter(c *call, by, subject string) (f auditlog.Filter, _ e
 			return err
 		}
 		f.Outsiders = keysOutside(keys, f.Subjects)
+		if err := addBroaderAliases(v, &f); err != nil {
+			return err
+		}
 		return addSoughtClaims(v, &f)
 	})
 	return f, err
+}
+
+// addBroaderAliases adds the names under which an answer lists the subjects of a filter as narrower ones.
+func addBroaderAliases(v View, f *auditlog.Filter) error {
+	for _, broader := range auditlog.Broader(f.Subjects) {
+		names, _, err := v.Aliases(broader)
+		if err != nil {
+			return err
+		}
+		f.BroaderAliases = append(f.BroaderAliases, names...)
+	}
+	return nil
 }
 
 // addSoughtClaims adds the claims on the subjects of a filter, whatever has become of them.
@@ -117,8 +132,23 @@ func addSoughtClaims(v View, f *auditlog.Filter) error {
 		if err != nil || f.MoreClaims {
 			return err
 		}
+
+		f.MoreClaims, err = hasExpiredClaims(v, name)
+		if err != nil || f.MoreClaims {
+			return err
+		}
 	}
 	return nil
+}
+
+// hasExpiredClaims reports whether a subject, or one with a prefix, has lost claims that an earlier read may cite.
+func hasExpiredClaims(v View, pattern string) (found bool, _ error) {
+	noLimit := func() error { return nil }
+	err := v.WalkLackedPasts(strings.TrimSuffix(pattern, "*"), 0, noLimit, func(q assertion.Question) bool {
+		found = auditlog.Covers(pattern, q.Subject)
+		return false // the subject itself comes before those that begin with it
+	})
+	return found, err
 }
 
 // SearchAudit answers what another node has sent through its Config.SearchAudit.
@@ -133,7 +163,7 @@ func (s *Server) SearchAudit(ctx context.Context, request []byte) ([]byte, error
 		return json.Marshal(auditlog.Found{Node: v1.AuditNode{Node: s.node(), Problem: "it records no reads; switch that on with STEMEDB_AUDIT_ENABLED=true"}})
 	}
 
-	found, err := log.Search(ctx, s.node(), search)
+	found, err := log.Search(ctx, s.node(), search, s.reachOf)
 	if err != nil {
 		return nil, err
 	}

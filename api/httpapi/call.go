@@ -23,6 +23,8 @@ import (
 type call struct {
 	echo.Context
 	server *Server
+	// route is nil until the router has found it.
+	route *route
 	// id names the request in logs and answers.
 	id      string
 	arrived time.Time
@@ -43,8 +45,8 @@ type call struct {
 	probe bool
 	// needsTurn says that the request has yet to wait in line; see AwaitTurn.
 	needsTurn bool
-	// followedReferences says that a read has a column which passes through a reference, for its audit record.
-	followedReferences bool
+	// followedReferences and citesAll are for the audit record of a read; see v1.AuditRecord.
+	followedReferences, citesAll bool
 	// failure is why the request counts as one of its sender although it is
 	// answered, 0 if it does not.
 	failure limits.Reason

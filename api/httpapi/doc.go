@@ -3,8 +3,9 @@
 //
 // # What it owns
 //
-//   - The routes. Each is declared once, next to its parser: who may call it, its parameters,
-//     responses and problems. Both the server and /openapi.json are made from that declaration.
+//   - The routes. Each is declared once, next to its parser: who may call it, its parameters, responses
+//     and problems, its weight, and what the audit log can tell of it (audit_reach.go).
+//     Both the server and /openapi.json are made from that declaration.
 //     A file route_*.go holds the routes on one topic, and routes.go lists them all.
 //   - Parsing: media types, the limits of bodies and their lists, and strict query parameters.
 //   - Access: which API key or console session a request has (authenticate.go, sessions.go), what
@@ -30,7 +31,8 @@
 //     Bodies are never logged.
 //   - No label of a metric has a value that a client chooses.
 //   - Probes answer from the first moment, even before the Store is attached.
-//   - A route that does not say who may call it serves nobody.
+//   - A route that does not say who may call it serves nobody. A read that declares nothing else is heavy, and
+//     the audit log takes it for one that may cover any subject.
 //
 // # A new route
 //

@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/load/heavyread"
 )
 
@@ -48,7 +47,7 @@ func (r ReadRoute) Takes(name string) bool {
 // ReadRoutes lists the routes that have the method GET or need only the right to read.
 func ReadRoutes() (out []ReadRoute) {
 	for _, r := range routes() {
-		if r.method == http.MethodGet || r.access == auth.Read {
+		if r.reads() {
 			out = append(out, ReadRoute{Route{r.method, openAPIPath(r.path)}, r.scope != nil, r.params, r.answers})
 		}
 	}

@@ -58,6 +58,7 @@ func (s *Server) readOptions(c *call) query.Options {
 
 // answerRead sends the result of a read, and records it if it is audited.
 func answerRead[Response any](c *call, o query.Options, result query.Result[Response]) error {
+	c.citesAll = o.Audited && query.CitesAll(result.Response)
 	if err := c.server.beginRead(c, result.Index, o.Consistency.Level, result.Claims); err != nil {
 		return err
 	}

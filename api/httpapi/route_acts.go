@@ -25,7 +25,8 @@ func actsRoute() route {
 	const text = `{"type":"string"}`
 	return route{
 		method: http.MethodGet, path: "/v1/audit/acts", access: auth.Audit, handler: (*Server).acts,
-		id: "auditActs", tag: tagHistory, summary: "Who did what to the cluster",
+		citesAll: always,
+		id:       "auditActs", tag: tagHistory, summary: "Who did what to the cluster",
 		description: "The audit events in the replicated log, newest first. With a filter, a page may be short or empty although more follows.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "by", schema: text, example: "root", description: "Only events of the API key, person or node with this id or name."},

@@ -15,6 +15,7 @@ import (
 func answerRoute() route {
 	return withAnswerCache(readRoute(parseAnswer, answerWithSince, route{
 		path: "/v1/answer", access: auth.Read, scope: oneSubject, endpoint: "answer",
+		weight: smallWeight, subjects: namesSubject,
 		id: "answer", tag: tagAnswers, summary: "The answer to a question",
 		description: "The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer.",
 		params:      slices.Concat(questionParams(), []paramDoc{lensParamDoc()}, filterParams(), shortAskParams(), previouslyParam(), heldSinceParam(), receiptParam(), pastParams()),
@@ -62,6 +63,7 @@ func previouslyParam() []paramDoc {
 func skepticRoute() route {
 	return readRoute(parseSkeptic, query.Reader.Skeptic, route{
 		path: "/v1/skeptic", access: auth.Read, scope: oneSubject, endpoint: "skeptic",
+		weight: smallWeight, subjects: namesSubject,
 		id: "skeptic", tag: tagAnswers, summary: "How contested a question is",
 		description: "Every value of the question with its share of the support, and how much they disagree: `conflict_score` is the entropy of the shares over ln(values), `disagreement` is 1 − the largest share.",
 		params:      slices.Concat(questionParams(), filterParams(), askParams(), receiptParam(), pastParams(), listParams()),
@@ -76,6 +78,7 @@ func parseSkeptic(c *call) query.SkepticRequest {
 func layeredRoute() route {
 	return readRoute(parseLayered, query.Reader.Layered, route{
 		path: "/v1/layered", access: auth.Read, scope: oneSubject, endpoint: "layered",
+		weight: smallWeight, subjects: namesSubject,
 		id: "layered", tag: tagAnswers, summary: "The answer of each source class",
 		description: "Each source class resolved on its own, strongest first; the winner of the strongest class with claims is that of the whole.",
 		params:      slices.Concat(questionParams(), filterParams(), askParams(), receiptParam(), pastParams()),
@@ -88,6 +91,7 @@ func parseLayered(c *call) query.Ask { return c.query.askForReceipt() }
 func constraintsRoute() route {
 	return readRoute(parseConstraints, query.Reader.Constraints, route{
 		path: "/v1/constraints", access: auth.Read, scope: oneSubject, endpoint: "constraints",
+		weight: smallWeight, subjects: namesSubject,
 		id: "constraints", tag: tagAnswers, summary: "What a subject must use, must not use and requires",
 		description: "Resolves the predicates `must_use`, `forbidden` and `requires` together: every thing they name with a verdict, reasons, and the conflict between them.",
 		params: slices.Concat([]paramDoc{{in: inQuery, name: "subject", schema: nameSchema, required: true, example: "checkout-service", description: "Exact."}},

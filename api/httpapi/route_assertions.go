@@ -18,6 +18,7 @@ import (
 func claimRoute() route {
 	return readRoute(parseClaim, records.Claim, route{
 		path: "/v1/assertions/:hash", access: auth.Read, writeOnly: ownSourcesByReader, scope: byHash, endpoint: "assertions",
+		weight: smallWeight, citesAll: always,
 		id: "assertion", tag: tagAnswers, summary: "One claim by its hash",
 		description: "With signatures, votes, lifecycle, supersessions, source and position in the log, whatever its stage.",
 		params:      slices.Concat([]paramDoc{hashParamDoc(v1.HashOfClaim)}, pastParams()),
@@ -33,6 +34,7 @@ func parseClaim(c *call) records.ClaimRequest {
 func traceRoute() route {
 	return readRoute(parseTrace, records.Trace, route{
 		path: "/v1/trace/:hash", access: auth.Read, scope: byHash, endpoint: "trace",
+		weight: smallWeight, citesAll: always,
 		id: "trace", tag: tagHistory, summary: "Where a claim comes from",
 		description: "The chain of parents, derivations and supersessions, with votes, stages and sources.",
 		params: slices.Concat([]paramDoc{hashParamDoc(v1.HashOfClaim),
@@ -57,6 +59,7 @@ const (
 func hashRoute() route {
 	return readRoute(parseHash, records.ExpandHash, route{
 		path: "/v1/hashes/:prefix", access: auth.Read, writeOnly: ownSourcesByReader, scope: byHash,
+		weight: smallWeight, citesAll: always,
 		id: "expandHash", tag: tagAnswers, summary: "The full hash for a short one",
 		description: "What is signed names full hashes. A key that is restricted to some subjects finds only the hashes in claims on them.",
 		params: []paramDoc{

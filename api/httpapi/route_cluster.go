@@ -48,6 +48,7 @@ func (s *Server) Members(ctx context.Context) []v1.Member {
 func nodeKeysRoute() route {
 	return readRoute(noParameters, query.Reader.NodeKeys, route{
 		path: "/v1/cluster/keys", access: auth.Read, scope: noSubject, endpoint: "node_keys",
+		weight: smallWeight, citesAll: always,
 		id: "nodeKeys", tag: tagCluster, summary: "The keys that nodes sign with",
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "NodeKeysResponse"}},
 	})

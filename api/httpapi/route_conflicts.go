@@ -14,6 +14,7 @@ import (
 func conflictsRoute() route {
 	return readRouteWithTracker(parseConflicts, (*disputes.Tracker).Conflicts, route{
 		path: "/v1/conflicts", access: auth.Read, scope: optionalPrefix, endpoint: "conflicts",
+		subjects: namesSubject, citesAll: ifChecked,
 		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
 		description: "Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
 		params: slices.Concat(disputeParams(), []paramDoc{
@@ -37,7 +38,8 @@ func recurringRoute() route {
 	}
 	return readRouteWithTracker(parse, (*disputes.Tracker).Recurring, route{
 		path: "/v1/conflicts/recurring", access: auth.Read, scope: optionalPrefix, endpoint: "conflicts",
-		id: "recurring", tag: tagAnswers, summary: "The pairs of values that recur in disputes",
+		subjects: namesSubject,
+		id:       "recurring", tag: tagAnswers, summary: "The pairs of values that recur in disputes",
 		description: "Counts in how many waiting disputes each two values stand against each other. POST /v1/concepts/aliases makes two values equal, and the canonical one is shown.",
 		params:      slices.Concat(disputeParams(), listParams()),
 		answers:     []answerDoc{{http.StatusOK, "The pairs.", v1.MediaJSON, "RecurringResponse"}},

@@ -17,6 +17,7 @@ import (
 func prepareCorrectionRoute() route {
 	return readRoute(parseCorrection, corrections.Prepare, route{
 		method: http.MethodPost, path: "/v1/correct/prepare", access: auth.Read, writeOnly: ownSourcesByReader, scope: noSubject,
+		weight: smallWeight, citesAll: always,
 		id: "prepareCorrection", tag: tagClaims, summary: "What to sign in order to correct claims",
 		description: "Returns the claims that a correction withdraws, and the date, period and marks with which the new ones take their place. " +
 			"Check the plan, sign it, and send it to `/v1/assert`. Changes nothing.",

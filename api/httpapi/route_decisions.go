@@ -87,6 +87,7 @@ func undoDecisionRoute() route {
 func decisionHistoryRoute() route {
 	return readRoute(parseDecisionHistory, query.Reader.DecisionHistory, route{
 		path: "/v1/decisions/history", access: auth.Read, scope: optionalPrefix, endpoint: "decisions",
+		weight: smallWeight, subjects: namesSubject,
 		id: "decisionHistory", tag: tagKnowledge, summary: "Who decided what: every decision and reopening, newest first",
 		params: slices.Concat(disputeParams()[:2], []paramDoc{
 			{in: inQuery, name: "by", schema: `{"type":"string"}`, description: "A part of `by` or `authority`, in any letter case."},
@@ -128,7 +129,8 @@ func decisionPreviewRoute() route {
 	}
 	return readRouteWithTracker(parse, (*disputes.Tracker).DecisionPreview, route{
 		path: "/v1/decisions/preview", access: auth.Read, scope: conflictsRoute().scope, endpoint: "conflicts",
-		id: "decisionPreview", tag: tagKnowledge, summary: "What preferring a source would decide",
+		subjects: namesSubject,
+		id:       "decisionPreview", tag: tagKnowledge, summary: "What preferring a source would decide",
 		description: "Proposes to settle each disputed or tied question on the value that a source gives, and says which are left out and why. Nothing is stored: send the decisions to POST /v1/decisions/batch.",
 		params: append(disputeParams(),
 			paramDoc{in: inQuery, name: "prefer", schema: hashSchema, required: true, example: exampleStep().Source.String(), description: "The hash of the source."},
@@ -141,7 +143,8 @@ func decisionPreviewRoute() route {
 func decisionsRoute() route {
 	return readRoute(parseDecisions, query.Reader.Decisions, route{
 		path: "/v1/decisions", access: auth.Read, scope: keptByReader, endpoint: "decisions",
-		id: "decisions", tag: tagKnowledge, summary: "The questions that are settled",
+		weight: smallWeight,
+		id:     "decisions", tag: tagKnowledge, summary: "The questions that are settled",
 		params: slices.Concat(listParams(), []paramDoc{
 			endsBeforeParam(),
 			{in: inQuery, name: "after_subject", schema: `{"type":"string"}`, example: "Semaglutide", description: "With after_predicate: lists those after this question."},

@@ -43,6 +43,7 @@ func declareEpochRoute() route {
 func epochRoute() route {
 	return readRoute((*call).hashInPath, records.Epoch, route{
 		path: "/v1/epochs/:hash", access: auth.Read, scope: keptByReader, endpoint: "epochs",
+		weight: smallWeight, citesAll: always,
 		id: "readEpoch", tag: tagKnowledge, summary: "One epoch",
 		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfEpoch)}, pastParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "Epoch"}},

@@ -15,6 +15,7 @@ import (
 func erasuresRoute() route {
 	return readRoute(noParameters, changes.Erasures, route{
 		path: "/v1/erasures", access: auth.Audit,
+		weight: smallWeight, citesAll: always,
 		id: "erasures", tag: tagHistory, summary: "Who erased how much, when and why",
 		answers: []answerDoc{{http.StatusOK, "The erasures, oldest first.", v1.MediaJSON, "ErasuresResponse"}},
 	})

@@ -19,6 +19,7 @@ import (
 func expiryRoute() route {
 	return readRoute(parseExpiry, oldclaims.Report, route{
 		path: "/v1/cluster/expiry", access: auth.Admin,
+		weight: unlimitedWeight, citesAll: always,
 		id: "expiry", tag: tagCluster, summary: "How far expiry has come, and which old claims it holds",
 		description: "Counts the claims from before the horizon, a page of questions at a time. With `seconds`, it previews another setting and changes nothing.",
 		params: []paramDoc{

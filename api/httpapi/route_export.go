@@ -21,6 +21,7 @@ import (
 func exportRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/export", access: auth.Admin, handler: (*Server).export, // of everything, at the cost of one read
+		weight: unlimitedWeight, subjects: namesSubject,
 		id: "export", tag: tagHistory, summary: "Everything signed, as a file that verifies offline",
 		description: "Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that wait in quarantine are marked. An export by subject or predicate leaves them out, and counts them. If replaced claims have expired, the header " + v1.HeaderCompleteFrom + " has the position after which none is missing. docs/reference/export-format.md has the format.",
 		params: slices.Concat([]paramDoc{

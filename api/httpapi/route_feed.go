@@ -17,7 +17,8 @@ import (
 func feedRoute() route {
 	return readRoute(parseFeed, changes.Feed, route{
 		path: "/v1/feed", access: auth.Read, scope: keptByReader, endpoint: "feed",
-		id: "feed", tag: tagHistory, summary: "Every change, in the order of the log",
+		weight: smallWeight,
+		id:     "feed", tag: tagHistory, summary: "Every change, in the order of the log",
 		description: "The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as an event of the kind `decision`.",
 		params: append([]paramDoc{{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "`next` of the page before, or a log index."}, sinceParam()},
 			listParams()...),
@@ -64,6 +65,7 @@ const logIndexSchema = `{"type":"integer","minimum":1}`
 func diffRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/diff", access: auth.Read, scope: subjectOrAll, handler: (*Server).diff, endpoint: "diff",
+		weight: weightBySubject, subjects: namesSubject,
 		id: "diff", tag: tagHistory, summary: "What changed between two times",
 		description: "Claims that came or were hidden, superseded or retracted, and answers with another winner, status or decision, under a lens. Without an exact subject the questions come in pages of at most `limit`, each with at most 10 added and removed claims.",
 		params: slices.Concat([]paramDoc{

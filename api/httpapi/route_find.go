@@ -20,6 +20,7 @@ func findRoute() route {
 	list := termsSchema(0, v1.MaxFindConditions)
 	return readRoute(parseFind, find.Find, route{
 		path: "/v1/find", access: auth.Read, scope: optionalPrefix, endpoint: "find",
+		subjects: namesPrefix("subject"), citesAll: ifChecked,
 		id: "find", tag: tagAnswers, summary: "The subjects whose answers meet conditions",
 		description: "Conditions test the value that a table's cell shows, which is the first of a tie, and not single claims. Conditions, sorting and `total` cover all subjects; " +
 			"if a limit such as that on time ends the search, the response says `truncated`. Give `where`, `sort`, or both.",

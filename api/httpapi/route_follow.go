@@ -15,6 +15,7 @@ func followRoute() route {
 	path := termsSchema(1, v1.MaxHops)
 	return readRoute(parseFollow, find.Follow, route{
 		path: "/v1/follow", access: auth.Read, scope: followScope, endpoint: "follow",
+		weight: smallWeight, subjects: namesStartAndScope, citesAll: ifChecked,
 		id: "follow", tag: tagAnswers, summary: "Where a path of predicates leads from a subject",
 		description: "Each hop has its answer, and each chain the verdict of its weakest hop. A list forks a chain, and so does the rival of a disputed answer. " +
 			"If a limit ends the walk, the response says `truncated`.",
@@ -37,6 +38,11 @@ func followScope(c *call) error {
 		return checkSubject(c, "scope")
 	}
 	return checkSubject(c, "subject")
+}
+
+// namesStartAndScope adds the scope of a path to its start, because the hops may lead to any subject in it.
+func namesStartAndScope(r recordedRead) []string {
+	return []string{r.params.Get("subject"), asPrefix(r.params.Get("scope"))}
 }
 
 func parseFollow(c *call) find.FollowRequest {

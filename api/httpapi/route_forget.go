@@ -15,7 +15,8 @@ import (
 func prepareForgetRoute() route {
 	return readRoute(parseForget, texts.PrepareForget, route{
 		method: http.MethodPost, path: "/v1/forget/prepare", access: auth.Read, writeOnly: ownSourcesByReader, scope: noSubject,
-		id: "prepareForget", tag: tagClaims, summary: "The claims to retract or erase in order to forget something",
+		weight: smallWeight,
+		id:     "prepareForget", tag: tagClaims, summary: "The claims to retract or erase in order to forget something",
 		description: "Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. " +
 			"With `records`, the question of a passage selects its whole message, and erasing a fact also takes its messages. " +
 			"Returns the agent's claims, and what others still state. With `records`, it also returns the unsigned records in their order. " +

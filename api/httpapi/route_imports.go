@@ -34,6 +34,7 @@ func importsRoute() route {
 	}
 	return readRoute(parse, query.Reader.Imports, route{
 		path: "/v1/imports", access: auth.Read, writeOnly: ownSourcesByReader, scope: keptByReader, endpoint: "imports",
+		weight: smallWeight, citesAll: always,
 		id: "imports", tag: tagKnowledge, summary: "The imports, newest first",
 		description: "Each comes with its state, its sources, and the editions that it made.",
 		params: append([]paramDoc{
@@ -53,6 +54,7 @@ func importRoute() route {
 	}
 	return readRoute(parse, query.Reader.Import, route{
 		path: "/v1/imports/:hash", access: auth.Read, writeOnly: ownSourcesByReader, scope: keptByReader, endpoint: "imports",
+		weight: smallWeight, citesAll: always,
 		id: "readImport", tag: tagKnowledge, summary: "The signed steps of one import",
 		params: append([]paramDoc{
 			{in: inPath, name: "hash", schema: hashSchema, required: true, example: exampleStep().Import.String(), description: "The id of the import."},
@@ -180,6 +182,7 @@ func importRecordsRoute() route {
 	}
 	return readRoute(parse, query.Reader.ImportRecords, route{
 		path: "/v1/imports/:hash/records", access: auth.Read, writeOnly: ownSourcesByReader, scope: keptByReader, endpoint: "imports",
+		weight: smallWeight, citesAll: always,
 		id: "readImportRecords", tag: tagKnowledge, summary: "What an import has stored beside its steps, or what a job owns",
 		description: "Of a plain import, these are the claims that were sent with the header `X-Import: ID`. Of a stage, they are its aliases, descriptions and editions.",
 		params: append([]paramDoc{

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/load/heavyread"
 	"github.com/stemedb/stemedb/internal/text/unicode15"
 	"github.com/stemedb/stemedb/lens/descriptions"
 	"github.com/stemedb/stemedb/query/find"
@@ -88,6 +89,7 @@ func parseSchemaCheck(c *call) (req v1.SchemaCheckRequest) {
 func predicatesRoute() route {
 	return readRoute(parsePredicates, records.Predicates, route{
 		path: "/v1/predicates", access: auth.Read, writeOnly: namedPredicates, scope: keptByReader, endpoint: "predicates",
+		weight: weightOfPredicates, citesAll: ifChecked,
 		id: "predicates", tag: tagKnowledge, summary: "The predicates, and what the data say",
 		description: "Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description.",
 		params: append(listParams(),
@@ -97,6 +99,13 @@ func predicatesRoute() route {
 			paramDoc{in: inQuery, name: "after", schema: `{"type":"string"}`, example: "nausea_rate", description: "Lists those after this name: `next` of the page before."}),
 		answers: []answerDoc{{http.StatusOK, "The predicates in the order of their names.", v1.MediaJSON, "PredicatesResponse"}},
 	})
+}
+
+func weightOfPredicates(c *call) heavyread.Weight {
+	if c.query.Has("name") {
+		return heavyread.Small
+	}
+	return heavyread.Heavy
 }
 
 func parsePredicates(c *call) records.PredicatesRequest {
@@ -116,7 +125,8 @@ func parsePredicates(c *call) records.PredicatesRequest {
 func directoryRoute() route {
 	return readRoute(parseDirectory, find.Directory, route{
 		path: "/v1/directory", access: auth.Read, scope: optionalPrefix, endpoint: "directory",
-		id: "directory", tag: tagAnswers, summary: "The predicates in use, with examples",
+		subjects: namesPrefix("subject"),
+		id:       "directory", tag: tagAnswers, summary: "The predicates in use, with examples",
 		description: "Each predicate with its description, its number of subjects, and some of them with their answers.",
 		params:      append(listParams(), subjectPrefixParam(), cursorParam()),
 		answers:     []answerDoc{{http.StatusOK, "The predicates, sorted by name.", v1.MediaJSON, "DirectoryResponse"}},
@@ -134,7 +144,8 @@ func lintRoute() route {
 	kind := "(" + strings.Join(lintKinds, "|") + ")"
 	return readRoute(parseLint, lint.Lint, route{
 		path: "/v1/lint", access: auth.Read, scope: optionalPrefix, endpoint: "lint",
-		id: "lint", tag: tagKnowledge, summary: "Near names, misfit values, stale and orphaned claims",
+		subjects: namesPrefix("subject"),
+		id:       "lint", tag: tagKnowledge, summary: "Near names, misfit values, stale and orphaned claims",
 		description: "A page does a bounded amount of work, so it can be empty and still have a `next_cursor`.",
 		params: append(listParams(), subjectPrefixParam(), cursorParam(), paramDoc{
 			in: inQuery, name: "kind", schema: `{"type":"string","pattern":"^` + kind + `(,` + kind + `)*$"}`, example: "near_subjects",

@@ -22,7 +22,8 @@ import (
 func checkpointRoute() route {
 	return proofRoute(route{
 		path: "/v1/log/checkpoint", access: auth.Read, scope: noSubject, handler: (*Server).checkpoint,
-		id: "checkpoint", summary: "A signed checkpoint of the history",
+		citesAll: always,
+		id:       "checkpoint", summary: "A signed checkpoint of the history",
 		description: "The size and root of the Merkle tree over all stored records, signed by this node. docs/reference/signing.md has the formats.",
 		answers:     []answerDoc{{http.StatusOK, "The checkpoint.", v1.MediaJSON, "CheckpointResponse"}},
 	})
@@ -33,7 +34,8 @@ func consistencyRoute() route {
 	from.required, from.example = true, "0"
 	return proofRoute(route{
 		path: "/v1/log/consistency", access: auth.Read, scope: noSubject, handler: (*Server).proveConsistency,
-		id: "proveConsistency", summary: "The proof that one checkpoint extends another",
+		citesAll: always,
+		id:       "proveConsistency", summary: "The proof that one checkpoint extends another",
 		params:  []paramDoc{from, treeSizeParam("to", "The size of the newer checkpoint; by default the present size.")},
 		answers: []answerDoc{{http.StatusOK, "The proof.", v1.MediaJSON, "ConsistencyProof"}},
 		codes:   []string{v1.CodeMissingParameter, v1.CodeNotFound},
@@ -43,7 +45,8 @@ func consistencyRoute() route {
 func inclusionRoute() route {
 	return proofRoute(route{
 		path: "/v1/log/inclusion/:hash", access: auth.Read, scope: byHash, handler: (*Server).proveInclusion,
-		id: "proveInclusion", summary: "The proof that a checkpoint includes a claim",
+		citesAll: always,
+		id:       "proveInclusion", summary: "The proof that a checkpoint includes a claim",
 		params:  []paramDoc{hashParamDoc(v1.HashOfClaim), treeSizeParam("size", "The size of the checkpoint; by default the present size.")},
 		answers: []answerDoc{{http.StatusOK, "The proof.", v1.MediaJSON, "InclusionProof"}},
 		codes:   []string{assertion.CodeHashInvalid, v1.CodeAssertionNotFound, v1.CodeErased, v1.CodeNotFound},
@@ -53,7 +56,8 @@ func inclusionRoute() route {
 func logRecordsRoute() route {
 	return proofRoute(route{
 		path: "/v1/log/records", access: auth.Audit, handler: (*Server).logRecords,
-		id: "logRecords", summary: "Every leaf of the tree, with the record that this node stores for it",
+		weight: unlimitedWeight,
+		id:     "logRecords", summary: "Every leaf of the tree, with the record that this node stores for it",
 		description: "Streams NDJSON: a checkpoint, a line for each leaf and for each record without one, and `{\"end\":true}`. An answer without that line is not whole. It counts as an export while it runs.",
 		params: []paramDoc{{in: inQuery, name: "expired", schema: `{"type":"boolean","default":false}`, example: "true",
 			description: "Has no effect. Clients of version 0.10 send it."}},

@@ -14,6 +14,7 @@ import (
 func quarantineRoute() route {
 	return readRoute(parseQuarantine, records.Quarantine, route{
 		path: "/v1/admin/quarantine", access: auth.Review, scope: keptByReader, endpoint: "quarantine",
+		weight: smallWeight, citesAll: always,
 		id: "quarantine", tag: tagDefense, summary: "The claims that the content defence keeps out of answers",
 		description: "With what it found in each, and its reviews.",
 		params: append([]paramDoc{

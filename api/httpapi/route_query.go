@@ -16,6 +16,7 @@ import (
 func queryRoute() route {
 	return readRoute(parseQuery, query.Reader.Query, route{
 		path: "/v1/query", access: auth.Read, writeOnly: claimsOfOwnSource, scope: queriedSubject, endpoint: "query",
+		weight: weightBySubject, subjects: namesSubject, citesAll: unlessGiven("lens"), searchesToSuggest: true,
 		id: "query", tag: tagAnswers, summary: "Claims, and what a lens makes of them",
 		description: "Without `lens`: the claims that the filters select, newest first (for a subject prefix by subject, then newest first). With `lens`, subject and predicate must be given exactly; the answer has a `resolution` in addition to the same list, whose claims then carry their `effective_confidence`.",
 		params: slices.Concat([]paramDoc{

@@ -14,6 +14,7 @@ import (
 func admissionRoute() route {
 	return readRoute(parseAdmission, records.Admission, route{
 		path: "/v1/admission/status", access: auth.Read, writeOnly: noValues, scope: noSubject, endpoint: "admission", forClients: true,
+		weight: smallWeight, citesAll: always,
 		id: "admissionStatus", tag: tagKeys, summary: "What an agent may do",
 		description: "Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota and of the sender's as this node knows, and its circuit breaker.",
 		params: []paramDoc{{in: inQuery, name: "agent_id", schema: hashSchema, example: exampleHash(v1.HashOfAgent).String(),

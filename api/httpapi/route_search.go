@@ -55,6 +55,7 @@ func searchByVectorRoute() route {
 // completeSearchRoute completes a route of search, given how it reads what to look for.
 func completeSearchRoute(r route, wanted func(*call) (v1.SearchRequest, error)) route {
 	r.path, r.access, r.scope, r.endpoint, r.tag = "/v1/search", auth.Read, optionalPrefix, "search", tagAnswers
+	r.weight, r.subjects, r.citesAll = smallWeight, namesSubject, ifChecked
 	r.params = slices.Concat(r.params, searchParams())
 	r.codes = slices.Concat(r.codes, []string{v1.CodeBadCursor, v1.CodeSearchDisabled, v1.CodeSearchUnavailable})
 	r.answers = []answerDoc{{http.StatusOK, "The questions found, best first.", v1.MediaJSON, "SearchResponse"}}

@@ -15,6 +15,7 @@ import (
 func checkSignerRoute() route {
 	return readRoute(parseSignerCheck, counts.FindLostKey, route{
 		method: http.MethodPost, path: "/v1/signers/check", access: auth.Read, writeOnly: ownSourcesByReader, scope: noSubject,
+		weight: smallWeight, citesAll: always,
 		id: "checkSigner", tag: tagClaims, summary: "Whether an agent's lost signing key is in the way",
 		description: "A key replaces and retracts only its own claims. Before a memory stores facts, it asks here whether that would leave " +
 			"a claim in place which the same agent has signed with another key. Changes nothing.",

@@ -20,6 +20,7 @@ func signingKeysRoute() route {
 	}
 	return readRoute(parse, query.Reader.SigningKeys, route{
 		path: "/v1/signing-keys", access: auth.Read, writeOnly: noValues, scope: keptByReader, endpoint: "signing_keys",
+		weight: smallWeight, citesAll: always,
 		id: "signingKeys", tag: tagTrust, summary: "The signing keys that are revoked, have a successor, or are one",
 		params: append([]paramDoc{
 			{in: inQuery, name: "agent_id", schema: hashSchema, description: "Lists instead the keys that are one voice with this one, from the first to the last."},

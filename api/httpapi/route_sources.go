@@ -69,7 +69,8 @@ func sourceStatusRoute(retracted bool, r route) route {
 func sourcesRoute() route {
 	return readRoute(parseSources, query.Reader.Sources, route{
 		path: "/v1/sources", access: auth.Read, scope: keptByReader, endpoint: "sources",
-		id: "sources", tag: tagKnowledge, summary: "The registered sources",
+		citesAll: always,
+		id:       "sources", tag: tagKnowledge, summary: "The registered sources",
 		params:  slices.Concat(listParams(), []paramDoc{cursorParam()}, pastParams()[1:]),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "SourcesResponse"}},
 	})
@@ -82,6 +83,7 @@ func parseSources(c *call) query.SourcesRequest {
 func sourceRoute() route {
 	return readRoute((*call).hashInPath, query.Reader.Source, route{
 		path: "/v1/sources/:hash", access: auth.Read, writeOnly: ownSourceInPath, scope: keptByReader, endpoint: "source",
+		weight: smallWeight, citesAll: always,
 		id: "source", tag: tagKnowledge, summary: "One source with its content",
 		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfSource)}, pastParams()[1:]),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "SourceResponse"}},

@@ -21,6 +21,7 @@ import (
 func subjectsRoute() route {
 	return readRoute(parseSubjects, records.Subjects, route{
 		path: "/v1/subjects", access: auth.Read, scope: prefixOfSubjects, endpoint: "subjects",
+		weight: smallWeight, subjects: namesPrefix("prefix"), citesAll: always,
 		id: "subjects", tag: tagAnswers, summary: "The subjects and their predicates",
 		description: "`/v1/subjects/{name}` describes one subject, and `/v1/directory` lists the predicates with examples.",
 		params: slices.Concat([]paramDoc{{in: inQuery, name: "prefix", schema: `{"type":"string"}`, example: "Sema", description: "What the subjects begin with."}},
@@ -40,6 +41,7 @@ func parseSubjects(c *call) records.SubjectsRequest {
 func describeSubjectRoute() route {
 	return readRoute(parseDescribe, find.Describe, route{
 		path: "/v1/subjects/:name", access: auth.Read, scope: subjectInPath, endpoint: "describe",
+		weight: smallWeight, subjects: namesPath,
 		id: "describeSubject", tag: tagAnswers, summary: "Everything known of an entity",
 		description: "Its aliases, the answer for each predicate, narrower subjects, and the questions that have it as a value. " +
 			"`limit` and `cursor` page the three lists together. An unknown name gets empty lists and `did_you_mean`.",
@@ -62,12 +64,13 @@ func parseDescribe(c *call) find.DescribeRequest {
 		q.refuse(fault.Invalid("name", "not the name of a subject", "give a percent-encoded UTF-8 name, or see /v1/directory"))
 	}
 	q.narrow(&f)
-	return find.DescribeRequest{Ask: q.askOf(f), Lens: q.lens(), Window: q.window()}
+	return find.DescribeRequest{Ask: q.askOf(f), Lens: q.lens(), Window: q.window(), OnReferrers: func() { c.followedReferences = true }}
 }
 
 func conceptRoute() route {
 	return readRoute(parseConcept, query.Reader.Concept, route{
 		path: "/v1/concepts/*", access: auth.Read, scope: conceptInPath, endpoint: "concepts",
+		weight: smallWeight, subjects: namesPath, citesAll: always, searchesToSuggest: true,
 		id: "concept", tag: tagKnowledge, summary: "One entity: its names, predicates and place",
 		description: "The path may be a concept path (`scheme://a/b`) or any name.",
 		params: slices.Concat([]paramDoc{{in: inPath, name: "path", schema: nameSchema, required: true, example: "Semaglutide", description: "The name."}},
@@ -114,6 +117,7 @@ func aliasBatchRoute() route {
 func aliasesRoute() route {
 	return readRoute(parseAliases, query.Reader.Aliases, route{
 		path: "/v1/concepts/aliases", access: auth.Read, scope: keptByReader, endpoint: "aliases",
+		weight: smallWeight, citesAll: always,
 		id: "aliases", tag: tagKnowledge, summary: "The aliases that hold",
 		params: slices.Concat(listParams(), []paramDoc{cursorParam(), {in: inQuery, name: "newest_row", schema: `{"type":"string"}`,
 			description: "The prefix of a job that matches records, which may be empty. Lists only one alias, which has the job's newest row key."},

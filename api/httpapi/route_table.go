@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -18,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/load/heavyread"
 	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/internal/text/unicode15"
 	"github.com/stemedb/stemedb/query"
@@ -33,6 +35,7 @@ const sortByLabel = "stemedb:label"
 func tableRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/table", access: auth.Read, scope: optionalPrefix, endpoint: "table", handler: (*Server).table,
+		weight: weightOfTable, subjects: namesRows,
 		id: "table", tag: tagAnswers, summary: "All answers as a table, with a row for each entity",
 		description: "Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. " +
 			"A response without the end is incomplete. The other formats have the end in the headers " + v1.HeaderTotal + ", " + v1.HeaderNextCursor + ", " + v1.HeaderNextAfter + " and " + v1.HeaderNote +
@@ -83,6 +86,33 @@ func tableRoute() route {
 		},
 		codes: append(readCodes(), v1.CodeOverloaded, v1.CodeUnknownLens, v1.CodeBadCursor),
 	}
+}
+
+// weightOfTable lets a table begin as a small read if it has only rows that the request names, of which there are at
+// most v1.MaxTableEntities.
+func weightOfTable(c *call) heavyread.Weight {
+	if slices.ContainsFunc(rowsNamedIn(c.query.Values), func(name string) bool { return strings.HasSuffix(name, "*") }) {
+		return heavyread.Unlimited
+	}
+	return heavyread.SmallUnlimited
+}
+
+func namesRows(r recordedRead) []string { return rowsNamedIn(r.params) }
+
+// rowsNamedIn returns the names and prefixes to which its parameters limit a table. Without any, that is *.
+func rowsNamedIn(params url.Values) (names []string) {
+	for _, name := range params["entity"] {
+		names = append(names, strings.TrimSpace(name))
+	}
+	if len(names) > 0 {
+		return names
+	}
+
+	subject, q := params.Get("subject"), queryString{Values: params}
+	if subject != "" && q.flag("exact", false) {
+		return []string{subject}
+	}
+	return []string{asPrefix(subject)}
 }
 
 // offsetCursorParam is the cursor of a list that can be entered at any page.

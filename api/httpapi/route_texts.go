@@ -25,6 +25,7 @@ const exampleAgent = `"agent_id":"d75a980182b10ab7d54bfed3c964073a0ee172f3daa623
 func prepareTextRoute() route {
 	return readRoute(parseText, prepareText, route{
 		method: http.MethodPost, path: "/v1/texts/prepare", access: auth.Read, writeOnly: ownSourcesByReader, scope: noSubject,
+		weight: smallWeight, citesAll: ifChecked,
 		id: "prepareText", tag: tagClaims, summary: "Cut a text into passages to sign",
 		description: "Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, " +
 			"disputes and lists of names leave them out. Of a `history`, only the new messages are returned. Stores nothing.",
@@ -119,7 +120,8 @@ func readText(c *call, req *v1.TextRequest) error {
 func extractRoute() route {
 	return readRoute(parseExtract, texts.Extract, route{
 		method: http.MethodPost, path: "/v1/texts/extract", access: auth.Read, scope: byHash,
-		id: "extract", tag: tagClaims, summary: "What to ask a model about passages, and the claims in its reply",
+		weight: smallWeight,
+		id:     "extract", tag: tagClaims, summary: "What to ask a model about passages, and the claims in its reply",
 		description: "Without `reply`, returns the messages for a chat model, which hold the passages, earlier messages and related answers. With `reply`, " +
 			"checks each quotation and returns the claims to sign. The node calls no model, and stores nothing.",
 		body: &bodyDoc{description: "The passages, and the model's reply.", media: []string{v1.MediaJSON}, schemas: []string{"ExtractRequest"},

@@ -15,6 +15,7 @@ import (
 func trustRoute() route {
 	return readRoute(parseTrust, records.Trust, route{
 		path: "/v1/trust/:agent", access: auth.Read, scope: keptByReader, endpoint: "trust",
+		weight: smallWeight, citesAll: always,
 		id: "trust", tag: tagTrust, summary: "How far an agent is trusted, and why",
 		params: slices.Concat([]paramDoc{{in: inPath, name: "agent", schema: hashSchema, required: true, example: exampleHash(v1.HashOfAgent).String(), description: "The agent's public key."},
 			{in: inQuery, name: "predicate", schema: `{"type":"string"}`, example: "nausea_rate", description: "The predicate that the trust is for."}},
@@ -62,7 +63,8 @@ func labelRoute() route {
 func goldRoute() route {
 	return readRoute(noParameters, records.Gold, route{
 		path: "/v1/admin/gold", access: auth.Admin, endpoint: "gold",
-		id: "goldLabels", tag: tagTrust, summary: "The gold labels and seeds",
+		weight: smallWeight,
+		id:     "goldLabels", tag: tagTrust, summary: "The gold labels and seeds",
 		params:  pastParams()[1:],
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "GoldResponse"}},
 	})

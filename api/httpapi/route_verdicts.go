@@ -19,6 +19,7 @@ import (
 func verdictsRoute() route {
 	return readRouteWithTracker(parseVerdicts, (*disputes.Tracker).Verdicts, route{
 		path: "/v1/verdicts", access: auth.Read, scope: optionalPrefix, endpoint: "verdicts",
+		subjects: namesRows, citesAll: unlessGiven("by", "where"),
 		id: "verdicts", tag: tagAnswers, summary: "How many answers have each verdict, in total, by predicate and by group",
 		description: "Counts the cells of /v1/table. The counts of all subjects are kept with the list of conflicts, and the read waits until they have caught up with the log. " +
 			"Any others take as long as their table. Counts that would lack an expired answer are refused.",

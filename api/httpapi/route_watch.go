@@ -26,6 +26,7 @@ import (
 func watchRoute() route {
 	return route{
 		method: http.MethodGet, path: watchPath, access: auth.Read, scope: optionalPrefix, handler: (*Server).watch,
+		weight: smallWeight, subjects: namesSubject, lasting: true,
 		id: "watch", tag: tagHistory, summary: "Follow changes as server-sent events",
 		description: "Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated, except for replaced claims that have expired meanwhile. The header " + v1.HeaderCompleteFrom + " and the field `complete_from` of an event then say from where on the stream is complete. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A stream begins with an id, and a comment is sent after 15 s of silence. A node that is cut off or far behind ends its watches and refuses new ones. With `Accept: text/event-stream` or Last-Event-ID, a 503 comes as the event `problem` with the status 200, so that an EventSource tries again.",
 		params: slices.Concat([]paramDoc{

@@ -13,6 +13,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/load/demand"
+	"github.com/stemedb/stemedb/internal/load/heavyread"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 	"github.com/stemedb/stemedb/query/records"
 )
 
@@ -34,6 +37,17 @@ type route struct {
 	lenient bool
 	// forClients makes it wait in line with the routes for data, although its tag is one for operators.
 	forClients bool
+
+	// weight says how much of the node a read may need (heavy_reads.go). A read without one is heavy.
+	weight func(*call) heavyread.Weight
+	// subjects returns the subjects and prefixes to which a request has limited a read, and citesAll reports whether
+	// its audit record cites all that it showed (audit_reach.go). A read without either may cover any subject.
+	subjects func(recordedRead) []string
+	citesAll func(recordedRead) bool
+	// lasting makes an embedded node keep its derived data current from then on, because the client stays.
+	lasting bool
+	// searchesToSuggest says that it needs the search index only to suggest names, which a client may do without.
+	searchesToSuggest bool
 
 	id, tag, summary, description string
 	// params are those that it accepts, and no others.
@@ -86,6 +100,7 @@ func routes() []route {
 func (s *Server) serve(r route) echo.HandlerFunc {
 	return func(ctx echo.Context) error {
 		c := ctx.(*call) // as observe has made it
+		c.route = &r
 		if r.waitsInLine() {
 			if err := c.checkOnArrival(); err != nil {
 				return err
@@ -171,7 +186,18 @@ func (s *Server) handle(c *call, r *route) (err error) {
 			}
 		}
 	}
+	r.declareDemand(c.Request())
 	return r.handler(s, c)
+}
+
+// declareDemand tells an embedded node what a request needs of its derived data. It does nothing on a server.
+func (r *route) declareDemand(request *http.Request) {
+	if r.lasting {
+		demand.Keep(request.Context())
+	}
+	if r.searchesToSuggest && request.Header.Get(localnode.HeaderNoSuggestions) != "" {
+		demand.Waive(request.Context(), demand.Search)
+	}
 }
 
 // versioned reports whether the route is under /v1/, unlike operational routes such as the probes.

@@ -16,6 +16,7 @@ import (
 func spellingsRoute() route {
 	return readRoute(parseSpellings, find.Spellings, route{
 		method: http.MethodPost, path: "/v1/spellings", access: auth.Read, writeOnly: ownSourcesByReader, scope: optionalPrefix, endpoint: "spellings",
+		weight: smallWeight, citesAll: ifChecked,
 		id: "spellings", tag: tagKnowledge, summary: "The spellings of names that are in use",
 		description: "Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly " +
 			"as they are given. With `labels`, it also finds rows of matched records by their labels. " +

@@ -35,11 +35,16 @@ type AuditRecord struct {
 	// recorded when they begin.
 	Claims    []assertion.Hash `json:"claims"`
 	RequestID string           `json:"request_id"`
-	// FollowedReferences says that a condition or a column passed through a reference, so that the read may have
-	// reached any subject that its API key can see.
+	// CitesAll says that Claims has a claim for each value that the response showed. Only the routes for which that
+	// depends on the response have it, such as a search.
+	CitesAll bool `json:"cites_all,omitempty"`
+	// ConsoleScan says that the console has made the read for itself, as to fill a chooser, and has not shown its claims.
+	ConsoleScan bool `json:"console_scan,omitempty"`
+	// FollowedReferences says that a condition or a column passed through a reference, or that the response listed
+	// those to a subject. The read may then have reached any subject that its API key can see.
 	FollowedReferences bool `json:"followed_references,omitempty"`
-	// MayCover says that the read neither names nor cites the subject that was searched for, but may have included
-	// it, as a table, an export or a watch may.
+	// MayCover says that the read may have shown the subject that was searched for, but that its record cannot tell,
+	// as for a table, a list of decisions or the answer on a broader subject.
 	MayCover bool `json:"may_cover,omitempty"`
 	// Gap is present if the record stands for no read, but for a time from which reads may be missing.
 	Gap *AuditGap `json:"gap,omitempty"`

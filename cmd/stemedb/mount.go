@@ -11,16 +11,16 @@ import (
 // handler is everything that the HTTP port serves: the API, and the front ends
 // that call it in process.
 func (p *process) handler(server *httpapi.Server) (http.Handler, error) {
-	handler := mount(server, mcp.Path, server.KeepReserve(mcp.NodeHandler{
+	handler := mount(server, mcp.Path, lasting(server.KeepReserve(mcp.NodeHandler{
 		API: server, Bodies: p.bodies, AuthEnabled: p.settings.AuthEnabled, AllowedOrigins: p.settings.AllowedOrigins,
-	}))
+	})))
 	pages, err := p.console(server)
 	if err != nil {
 		return nil, err
 	}
 	handler = pages.WithReference(handler)
 	console := server.KeepReserve(pages)
-	return p.onDemand(mount(mount(handler, "/console", console), "/", console)), nil
+	return p.onDemand(mount(mount(handler, "/console", lasting(console)), "/", console)), nil
 }
 
 // mount sends requests for path, and for everything below it, to mounted and all

@@ -3,13 +3,10 @@ package main
 import (
 	"context"
 	"net/http"
-	"strings"
 	"sync"
 
 	"github.com/stemedb/stemedb/api/httpapi"
-	"github.com/stemedb/stemedb/frontend/mcp"
 	"github.com/stemedb/stemedb/internal/load/demand"
-	"github.com/stemedb/stemedb/internal/process/localnode"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/query/find"
 )
@@ -49,20 +46,20 @@ func (p *process) keepDerived(server *httpapi.Server, n *node.Node) (stop func()
 	}
 }
 
-// onDemand lets the requests to an embedded node wait for what they need. The console, MCP and watches
-// are lasting users, whichever program has started the node.
+// onDemand lets the requests to an embedded node wait for what they need.
 func (p *process) onDemand(next http.Handler) http.Handler {
 	if p.demand == nil {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var waived []demand.Part
-		switch path := r.URL.Path; {
-		case strings.HasPrefix(path, "/console"), strings.HasPrefix(path, mcp.Path), path == "/v1/watch":
-			p.demand.Keep()
-		case (path == "/v1/query" || strings.HasPrefix(path, "/v1/concepts/")) && r.Header.Get(localnode.HeaderNoSuggestions) != "":
-			waived = append(waived, demand.Search)
-		}
-		next.ServeHTTP(w, r.WithContext(p.demand.Serve(r.Context(), waived...)))
+		next.ServeHTTP(w, r.WithContext(p.demand.Serve(r.Context())))
+	})
+}
+
+// lasting marks a front end as a lasting user of an embedded node, whichever program has started that.
+func lasting(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		demand.Keep(r.Context())
+		next.ServeHTTP(w, r)
 	})
 }

@@ -1,13 +1,10 @@
 package main
 
 import (
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/load/demand"
 	"github.com/stemedb/stemedb/internal/process/localnode"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/tests/clustertest"
@@ -38,20 +35,5 @@ func TestALastingUserMakesARunningNodeKeepSearchCurrent(t *testing.T) {
 			attach(t, dir, command)
 			wait.For(t, "the search index", indexes)
 		})
-	}
-}
-
-func TestALoadDoesNotBuildSearchForUnknownNames(t *testing.T) {
-	p := &process{demand: demand.New()}
-	defer p.demand.Stop()
-	p.demand.Offer(demand.Search, demand.Work{})
-	for path, want := range map[string]bool{"/v1/query": false, "/v1/concepts/list:7": false, "/v1/table": true} {
-		request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, http.NoBody)
-		request.Header.Set(localnode.HeaderNoSuggestions, "true")
-		p.onDemand(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-			if got := demand.Gates(r.Context(), demand.Search); got != want {
-				t.Errorf("%s waits for search: %t", path, got)
-			}
-		})).ServeHTTP(httptest.NewRecorder(), request)
 	}
 }

@@ -37,6 +37,8 @@ type API interface {
 	ChargeOnce(ctx context.Context) context.Context
 	// HoldAudit keeps the reads under a context out of the audit log until end says that they are shown.
 	HoldAudit(ctx context.Context) (_ context.Context, end func(shown bool) error)
+	// MarkScan marks the reads under a context, for the audit log, as ones whose claims the visitor does not see.
+	MarkScan(ctx context.Context) context.Context
 	// Members are those of the cluster, whoever asks.
 	Members(ctx context.Context) []v1.Member
 	// HandOver makes a query under a context store its answer instead of sending it.

@@ -87,7 +87,7 @@ func (w *workView) doubtfulPairs(cursor string) (next string, err error) {
 // countPairs counts the doubtful matches that wait. It returns 0 if so many were proposed that this would slow every page of the desk.
 func (v *visit) countPairs() (int, error) {
 	const most = 300
-	proposed, err := v.queryInProcess(v.ctx, client.Query{Predicate: assertion.PairPredicate, Limit: most, Consistency: v.consistency()})
+	proposed, err := v.queryInProcess(v.scanning(), client.Query{Predicate: assertion.PairPredicate, Limit: most, Consistency: v.consistency()})
 	if err != nil || len(proposed.Assertions) == 0 || proposed.NextCursor != "" {
 		return 0, err
 	}

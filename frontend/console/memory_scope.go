@@ -36,7 +36,7 @@ func (s memoryScope) Texts(id string) string {
 // chooseScope finds the scopes that the visitor can choose from, and takes the one in the address or else
 // the one that was written to last. An API key that is restricted to a scope, or to a part of one, is offered no others.
 func (view *memoryView) chooseScope(v *visit, list *memories.List) error {
-	found, complete, err := list.Scopes(v.ctx)
+	found, complete, err := list.Scopes(v.scanning())
 	if err != nil {
 		return err
 	}

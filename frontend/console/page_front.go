@@ -106,7 +106,7 @@ func (f *frontView) countSources(v *visit, wait time.Duration) error {
 
 // findOtherWork looks for what waits at the review desk besides the disputes.
 func (f *frontView) findOtherWork(v *visit) error {
-	pairs, err := v.api.Query(v.ctx, client.Query{Predicate: assertion.PairPredicate, Limit: 1, Consistency: v.consistency()})
+	pairs, err := v.api.Query(v.scanning(), client.Query{Predicate: assertion.PairPredicate, Limit: 1, Consistency: v.consistency()})
 	if err != nil {
 		return err
 	}

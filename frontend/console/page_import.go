@@ -262,7 +262,7 @@ func (v *visit) openUpload(file *table.File, form *importForm) (*table.Table, ta
 
 // isSubject reports whether there are claims on a name, as far as the visitor may know.
 func (v *visit) isSubject(name string) bool {
-	found, err := v.api.Query(v.ctx, v.about(question{Subject: name}, 1))
+	found, err := v.api.Query(v.scanning(), v.about(question{Subject: name}, 1))
 	return err == nil && len(found.Assertions) > 0
 }
 

@@ -128,7 +128,7 @@ func preferPage(v *visit) (*page, error) {
 	}
 
 	view.Source = view.Prefer.Short()
-	if claims, err := v.api.Query(v.ctx, client.Query{Subject: v.scope(), NoAliases: true, Source: &view.Prefer, Limit: 1, Consistency: v.consistency()}); err == nil && len(claims.Assertions) > 0 {
+	if claims, err := v.api.Query(v.scanning(), client.Query{Subject: v.scope(), NoAliases: true, Source: &view.Prefer, Limit: 1, Consistency: v.consistency()}); err == nil && len(claims.Assertions) > 0 {
 		view.Source = v.sourceTitle(&claims.Assertions[0])
 	}
 	return &page{Template: "prefer", Title: "Prefer " + clip(60, view.Source), Data: view}, nil

@@ -171,6 +171,10 @@ func (v *visit) about(q question, limit int) client.Query {
 	}
 }
 
+// scanning is the context for the reads from which the console takes only names or counts, as for a chooser.
+// The audit log does not say that the visitor has read their claims, but only that the visitor may have.
+func (v *visit) scanning() context.Context { return v.server.MarkScan(v.ctx) }
+
 // largeQuery is api.Query without the cost of JSON, for up to v1.MaxLimit claims.
 func (v *visit) largeQuery(query client.Query) (*v1.QueryResponse, error) {
 	query.Limit = v1.MaxLimit

@@ -82,7 +82,7 @@ func (v *visit) completeSubject(c *completer) error {
 		if v.Scoped() && !strings.HasPrefix(prefix, v.Key.SubjectPrefix) {
 			prefix = v.Key.SubjectPrefix + prefix
 		}
-		listed, err := v.api.Subjects(v.ctx, prefix, client.Query{Limit: completions, Consistency: v.consistency()})
+		listed, err := v.api.Subjects(v.scanning(), prefix, client.Query{Limit: completions, Consistency: v.consistency()})
 		if err != nil {
 			return err
 		}
@@ -95,7 +95,7 @@ func (v *visit) completeSubject(c *completer) error {
 	if c.full() || c.typed == "" {
 		return nil
 	}
-	hits, err := v.api.Search(v.ctx, client.Search{Text: c.typed, Subject: v.scope(), Limit: completions})
+	hits, err := v.api.Search(v.scanning(), client.Search{Text: c.typed, Subject: v.scope(), Limit: completions})
 	if err != nil {
 		return nil //nolint:nilerr // search only adds the names with such a word inside, and may be off
 	}
@@ -117,7 +117,7 @@ func (v *visit) claimsOnSubject() []v1.Assertion {
 	if _, err := v.api.AdoptQuery(v.ctx, client.Spelling{}, &query, ""); err != nil {
 		return nil
 	}
-	found, err := v.api.Query(v.ctx, query)
+	found, err := v.api.Query(v.scanning(), query)
 	if err != nil {
 		return nil
 	}
@@ -130,7 +130,7 @@ func (v *visit) completePredicate(c *completer) error {
 			c.add(claim.Predicate, nil)
 		}
 	}
-	directory, err := v.api.Directory(v.ctx, client.Query{Subject: v.scope(), Limit: v1.MaxLimit, Consistency: v.consistency()})
+	directory, err := v.api.Directory(v.scanning(), client.Query{Subject: v.scope(), Limit: v1.MaxLimit, Consistency: v.consistency()})
 	if err != nil {
 		return err
 	}

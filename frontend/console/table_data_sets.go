@@ -99,7 +99,7 @@ func (v *visit) subjectPrefixes() ([]string, error) {
 		scope = v.Key.SubjectPrefix
 	}
 
-	listed, err := v.api.Subjects(v.ctx, scope, client.Query{Limit: prefixSample, Consistency: v.consistency()})
+	listed, err := v.api.Subjects(v.scanning(), scope, client.Query{Limit: prefixSample, Consistency: v.consistency()})
 	if err != nil {
 		return nil, err
 	}
@@ -110,7 +110,7 @@ func (v *visit) subjectPrefixes() ([]string, error) {
 	}
 
 	if listed.NextCursor != "" {
-		newest, err := v.queryInProcess(v.ctx, client.Query{Subject: v.scope(), NoAliases: true, Limit: prefixSample, Consistency: v.consistency()})
+		newest, err := v.queryInProcess(v.scanning(), client.Query{Subject: v.scope(), NoAliases: true, Limit: prefixSample, Consistency: v.consistency()})
 		if err != nil {
 			return nil, err
 		}

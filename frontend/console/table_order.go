@@ -59,7 +59,7 @@ func sourcesInJobOrder(imports []v1.Import) []assertion.Hash {
 // alone may lack columns, because an edition stores only the cells that have changed.
 func (v *visit) sampleOf(source assertion.Hash) ([]v1.Assertion, error) {
 	query := client.Query{Subject: v.scope(), Source: &source, NoAliases: true, IncludeSuperseded: true, Limit: orderClaims, Consistency: v.consistency()}
-	newest, err := v.queryInProcess(v.ctx, query)
+	newest, err := v.queryInProcess(v.scanning(), query)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (v *visit) sampleOf(source assertion.Hash) ([]v1.Assertion, error) {
 	}
 	for _, subject := range first(orderRows, slices.Compact(subjects)) {
 		query.Subject = subject
-		row, err := v.queryInProcess(v.ctx, query)
+		row, err := v.queryInProcess(v.scanning(), query)
 		if err != nil {
 			return nil, err
 		}

@@ -10,7 +10,8 @@
 // (write.go). A read of the log first writes what is queued, so it sees every entry that was recorded before it.
 //
 // A search goes through the entries (search.go), and needs no index that an erasure would have to clean. A record
-// that cites only a part of what was sent is never taken for proof that a subject was not read (filter.go).
+// proves that a subject was not read only if its route declares that it cites all, or that the request named other
+// subjects (filter.go). The caller supplies those declarations.
 //
 // An erasure takes the words out of all earlier entries (erasure.go).
 //

@@ -39,6 +39,12 @@ func EncodeRead(r *v1.AuditRecord) []byte {
 		b = appendHex(b, r.Claims[i][:])
 	}
 	b = appendText(b, `],"request_id":`, r.RequestID)
+	if r.CitesAll {
+		b = append(b, `,"cites_all":true`...)
+	}
+	if r.ConsoleScan {
+		b = append(b, `,"console_scan":true`...)
+	}
 	if r.FollowedReferences {
 		b = append(b, `,"followed_references":true`...)
 	}

@@ -13,7 +13,7 @@ import (
 func TestAReadIsEncodedAsByTheStandardLibrary(t *testing.T) {
 	for _, record := range []v1.AuditRecord{
 		{Claims: []assertion.Hash{}},
-		{Claims: []assertion.Hash{}, FollowedReferences: true},
+		{Claims: []assertion.Hash{}, CitesAll: true, ConsoleScan: true, FollowedReferences: true},
 		{Node: "n1", KeyID: "k", AskedAt: 7, Path: "/v1/answer", Query: "subject=a&predicate=b", Index: 9, Consistency: "local", Claims: []assertion.Hash{{1}}, RequestID: "r"},
 		{ID: "n1-5", AgentID: assertion.AgentID{0xab}, Path: "/v1/subjects/\"<é>\\\n\x00\xff\u2028", Claims: []assertion.Hash{{1}, {0xfe}}},
 	} {

@@ -1,13 +1,11 @@
 package auditlog
 
 import (
-	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // Filter selects reads. The zero value selects all, and a gap passes every filter.
@@ -19,19 +17,34 @@ type Filter struct {
 	// Claims are those on the Subjects. MoreClaims says that they are not all.
 	Claims     []assertion.Hash `json:"claims,omitempty"`
 	MoreClaims bool             `json:"more_claims,omitempty"`
+	// BroaderAliases are the names of the subjects that the Subjects are below, with all their aliases.
+	BroaderAliases []string `json:"broader_aliases,omitempty"`
 	// Outsiders are the API keys whose prefix has always kept them from the Subjects.
 	Outsiders []string `json:"outsiders,omitempty"`
 }
 
-type matcher struct {
-	Filter
-	claims map[assertion.Hash]bool
+// Reach is what its route declares about a read. The zero value may cover any subject.
+type Reach struct {
+	// Subjects are the names, and the prefixes that end in *, to which the request has limited the read.
+	Subjects []string
+	// CitesAll says that the record cites a claim for each value that the response showed, as far as it has room.
+	CitesAll bool
 }
 
-func newMatcher(f Filter) matcher {
-	m := matcher{f, map[assertion.Hash]bool{}}
+type matcher struct {
+	Filter
+	reachOf func(*v1.AuditRecord) Reach
+	claims  map[assertion.Hash]bool
+	broader map[string]bool
+}
+
+func newMatcher(f Filter, reachOf func(*v1.AuditRecord) Reach) matcher {
+	m := matcher{f, reachOf, map[assertion.Hash]bool{}, map[string]bool{}}
 	for _, claim := range f.Claims {
 		m.claims[claim] = true
+	}
+	for _, name := range slices.Concat(Broader(f.Subjects), f.BroaderAliases) { // a node of 0.10 sends no aliases
+		m.broader[name] = true
 	}
 	return m
 }
@@ -44,19 +57,38 @@ func (m matcher) mark(read *v1.AuditRecord) bool {
 	if len(m.Readers) > 0 && !slices.ContainsFunc(m.Readers, func(id string) bool { return strings.EqualFold(id, read.KeyID) }) {
 		return false
 	}
-	if len(m.Subjects) == 0 || slices.ContainsFunc(read.Claims, func(claim assertion.Hash) bool { return m.claims[claim] }) {
+	if len(m.Subjects) == 0 {
 		return true
 	}
 
-	asked := askedFor(read)
-	if m.anySubject(asked, Covers) {
+	reach := m.reachOf(read)
+	cites := slices.ContainsFunc(read.Claims, func(claim assertion.Hash) bool { return m.claims[claim] })
+	if cites || m.anySubject(reach.Subjects, Covers) {
+		read.MayCover = read.ConsoleScan
 		return true
 	}
 
-	citesPart := sendsMoreThanItCites(read) || len(read.Claims) >= v1.MaxAuditedClaims || m.MoreClaims && len(read.Claims) > 0
-	inReach := len(asked) == 0 || m.anySubject(asked, Overlap)
-	read.MayCover = (citesPart && inReach || read.FollowedReferences) && !slices.Contains(m.Outsiders, read.KeyID)
+	read.MayCover = m.mayCover(read, reach)
 	return read.MayCover
+}
+
+// mayCover reports whether a read may have shown the subject, although it neither names nor cites it.
+func (m matcher) mayCover(read *v1.AuditRecord, reach Reach) bool {
+	if slices.Contains(m.Outsiders, read.KeyID) {
+		return false
+	}
+	if read.FollowedReferences {
+		return true
+	}
+
+	recordIsFull := len(read.Claims) >= v1.MaxAuditedClaims
+	mayCiteUnknown := m.MoreClaims && len(read.Claims) > 0
+	if reach.CitesAll && !recordIsFull && !mayCiteUnknown {
+		return false
+	}
+
+	namesBroader := slices.ContainsFunc(reach.Subjects, func(name string) bool { return m.broader[name] })
+	return len(reach.Subjects) == 0 || m.anySubject(reach.Subjects, Overlap) || namesBroader
 }
 
 func (m matcher) anySubject(asked []string, related func(subject, asked string) bool) bool {
@@ -65,45 +97,16 @@ func (m matcher) anySubject(asked []string, related func(subject, asked string) 
 	})
 }
 
-// sendsMoreThanItCites reports whether a read may have shown values whose claims its record lacks. A stream is
-// recorded before it ends, and groups, previews and impacts show values without their claims.
-func sendsMoreThanItCites(read *v1.AuditRecord) bool {
-	params, _ := url.ParseQuery(read.Query) // the pairs that can be read are enough
-	switch read.Path {
-	case "/v1/table", "/v1/export", "/v1/watch", "/v1/log/records":
-		return true
-	case "/v1/verdicts":
-		return params.Has("by") || params.Has("where") || params.Has(assertion.ErasedText)
-	case "/v1/decisions/report":
-		return params.Get("preview") != "false" || params.Has("prefer")
-	}
-	return strings.HasPrefix(read.Path, "/v1/sources/") && strings.HasSuffix(read.Path, "/impact")
-}
-
-// askedFor returns the subjects and prefixes that a request has named.
-func askedFor(read *v1.AuditRecord) (names []string) {
-	for _, route := range []string{"/v1/subjects/", "/v1/concepts/"} {
-		if name, found := strings.CutPrefix(read.Path, route); found {
-			return []string{unicode15.NFC(name)}
+// Broader returns the subjects that some subjects or prefixes are below, as a:b/c is below a and a:b.
+func Broader(subjects []string) (broader []string) {
+	for _, subject := range subjects {
+		for i, c := range subject {
+			if i > 0 && (c == ':' || c == '/') {
+				broader = append(broader, subject[:i])
+			}
 		}
 	}
-	if strings.HasPrefix(read.Path, "/v1/audit/") { // a search for who has read it
-		return nil
-	}
-
-	params, _ := url.ParseQuery(read.Query) // the pairs that can be read are enough
-	for _, name := range params["entity"] {
-		names = append(names, unicode15.NFC(strings.TrimSpace(name)))
-	}
-
-	subject := unicode15.NFC(params.Get("subject"))
-	switch {
-	case len(names) > 0 || subject == "":
-		return names
-	case read.Path == "/v1/table" && params.Get("exact") != "true", read.Path == "/v1/find", read.Path == "/v1/verdicts": // these take it for a prefix
-		return []string{strings.TrimSuffix(subject, "*") + "*"}
-	}
-	return []string{subject}
+	return slices.Compact(slices.Sorted(slices.Values(broader)))
 }
 
 // Covers reports whether a pattern is a name, or ends in * and has a prefix of it.

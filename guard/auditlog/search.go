@@ -61,8 +61,9 @@ func (e Entry) Decode(node string) (v1.AuditRecord, error) {
 	return record, nil
 }
 
-// Search returns a page of the records that pass a filter. node is the name of the log's node.
-func (l *Log) Search(ctx context.Context, node string, s Search) (found Found, err error) {
+// Search returns a page of the records that pass a filter. node is the name of the log's node. reachOf
+// tells what its route declares about a read, and is called only if the filter has subjects.
+func (l *Log) Search(ctx context.Context, node string, s Search, reachOf func(*v1.AuditRecord) Reach) (found Found, err error) {
 	found.Node, err = l.coverage(node)
 	if err != nil {
 		return found, err
@@ -73,7 +74,7 @@ func (l *Log) Search(ctx context.Context, node string, s Search) (found Found, e
 		before = (*s.Until + 1) * idsPerSecond
 	}
 
-	matcher, budget := newMatcher(s.Filter), paging.NewBudget(s.Limit)
+	matcher, budget := newMatcher(s.Filter, reachOf), paging.NewBudget(s.Limit)
 	for searched := 0; ctx.Err() == nil; searched += searchStep {
 		entries, err := l.Page(s.Agent, before, searchStep)
 		if err != nil || len(entries) == 0 {

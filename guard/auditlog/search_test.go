@@ -17,42 +17,46 @@ import (
 )
 
 func TestWhichReadsConcernASubject(t *testing.T) {
-	own, other := assertion.Hash{1}, assertion.Hash{2}
-	filter := Filter{Subjects: []string{"hills/Ben", "hills/Nevis"}, Claims: []assertion.Hash{own}, Outsiders: []string{"legal"}}
+	own, other := []assertion.Hash{{2}, {1}}, []assertion.Hash{{2}}
+	filter := Filter{Subjects: []string{"hills/Ben", "hills/Nevis:top"}, BroaderAliases: []string{"Beinn"}, Claims: own[1:], Outsiders: []string{"legal"}}
+	naming := func(subjects ...string) Reach { return Reach{Subjects: subjects} }
+	citesAll := Reach{CitesAll: true}
+
 	const read, may, no = "read", "may cover", "no"
-	for _, tc := range []struct {
-		read v1.AuditRecord
-		want string
+	for name, tc := range map[string]struct {
+		read       v1.AuditRecord
+		reach      Reach
+		moreClaims bool
+		want       string
 	}{
-		{v1.AuditRecord{Path: "/v1/answer", Query: "subject=hills%2FNevis&predicate=height"}, read},
-		{v1.AuditRecord{Path: "/v1/subjects/hills/Ben"}, read},
-		{v1.AuditRecord{Path: "/v1/table", Query: "entity=x&entity=hills/Ben"}, read},
-		{v1.AuditRecord{Path: "/v1/search", Claims: []assertion.Hash{other, own}}, read},
-		{v1.AuditRecord{Path: "/v1/search", Claims: []assertion.Hash{other}}, no},
-		{v1.AuditRecord{Path: "/v1/answer", Query: "subject=hills/Be"}, no},
-		{v1.AuditRecord{Path: "/v1/audit/acts", Query: "subject=hills/Ben"}, no},
-		{v1.AuditRecord{Path: "/v1/predicates"}, no},
-		{v1.AuditRecord{Path: "/v1/query", Claims: slices.Repeat([]assertion.Hash{other}, v1.MaxAuditedClaims)}, may},
-		{v1.AuditRecord{Path: "/v1/table", Query: "subject=hills"}, may},
-		{v1.AuditRecord{Path: "/v1/table", Query: "subject=hills&exact=true"}, no},
-		{v1.AuditRecord{Path: "/v1/watch", Query: "subject=hills/*"}, may},
-		{v1.AuditRecord{Path: "/v1/watch", Query: "subject=lakes/*"}, no},
-		{v1.AuditRecord{Path: "/v1/export", Query: "[erased]"}, may},
-		{v1.AuditRecord{Path: "/v1/verdicts", Query: "subject=hills/B&by=height"}, may},
-		{v1.AuditRecord{Path: "/v1/verdicts"}, no},
-		{v1.AuditRecord{Path: "/v1/decisions/report"}, may},
-		{v1.AuditRecord{Path: "/v1/decisions/report", Query: "preview=false"}, no},
-		{v1.AuditRecord{Path: "/v1/sources/ab/impact"}, may},
-		{v1.AuditRecord{Path: "/v1/find", Query: "subject=huts/&where=hill.height", FollowedReferences: true}, may},
-		{v1.AuditRecord{Path: "/v1/table", KeyID: "legal", FollowedReferences: true}, no},
-		{v1.AuditRecord{Path: "/v1/export", KeyID: "legal"}, no},
+		"names it":                      {reach: naming("x", "hills/Ben"), want: read},
+		"cites it":                      {read: v1.AuditRecord{Claims: own}, reach: citesAll, want: read},
+		"declares nothing":              {want: may},
+		"cites all of others":           {read: v1.AuditRecord{Claims: other}, reach: citesAll, want: no},
+		"has a full record":             {read: v1.AuditRecord{Claims: slices.Repeat(other, v1.MaxAuditedClaims)}, reach: citesAll, want: may},
+		"may cite an unknown claim":     {read: v1.AuditRecord{Claims: other}, reach: citesAll, moreClaims: true, want: may},
+		"shows nothing":                 {reach: citesAll, moreClaims: true, want: no},
+		"names a part of its name":      {reach: naming("hills/Be"), want: no},
+		"names a narrower subject":      {reach: naming("hills/Ben:top"), want: no},
+		"names a broader subject":       {reach: naming("hills/Nevis"), want: may},
+		"names the broadest subject":    {reach: naming("hills"), want: may},
+		"names an alias of a broader":   {reach: naming("Beinn"), want: may},
+		"cites all of a broader":        {reach: Reach{Subjects: []string{"hills"}, CitesAll: true}, want: no},
+		"names its prefix":              {reach: naming("hills/B*"), want: may},
+		"names another prefix":          {reach: naming("lakes/*"), want: no},
+		"follows references":            {read: v1.AuditRecord{FollowedReferences: true}, reach: naming("huts/*"), want: may},
+		"has another team's key":        {read: v1.AuditRecord{KeyID: "legal", FollowedReferences: true}, want: no},
+		"is a scan that cites it":       {read: v1.AuditRecord{Claims: own, ConsoleScan: true}, reach: citesAll, want: may},
+		"is a scan that names it":       {read: v1.AuditRecord{ConsoleScan: true}, reach: naming("hills/Ben"), want: may},
+		"is a scan of another's claims": {read: v1.AuditRecord{Claims: other, ConsoleScan: true}, reach: citesAll, want: no},
 	} {
+		filter.MoreClaims = tc.moreClaims
 		got := no
-		if newMatcher(filter).mark(&tc.read) {
+		if newMatcher(filter, func(*v1.AuditRecord) Reach { return tc.reach }).mark(&tc.read) {
 			got = map[bool]string{false: read, true: may}[tc.read.MayCover]
 		}
 		if got != tc.want {
-			t.Errorf("%s?%s: %s, want %s", tc.read.Path, tc.read.Query, got, tc.want)
+			t.Errorf("a read that %s: %s, want %s", name, got, tc.want)
 		}
 	}
 }
@@ -78,7 +82,7 @@ func TestOneCursorFindsEachReadOfSeveralLogsOnce(t *testing.T) {
 		for more := true; more; more = search.Before != 0 {
 			var pages []Found
 			for i, l := range logs {
-				found, err := l.Search(t.Context(), fmt.Sprint("n", i), search)
+				found, err := l.Search(t.Context(), fmt.Sprint("n", i), search, nil)
 				if err != nil {
 					t.Fatal(err)
 				}

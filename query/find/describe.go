@@ -18,6 +18,8 @@ type DescribeRequest struct {
 	query.Ask
 	Lens   lens.Lens
 	Window paging.Window
+	// OnReferrers, if not nil, is called if the response lists questions that have the entity as a value.
+	OnReferrers func()
 }
 
 // Describe returns the aliases of an entity, the answer for each of its predicates, its narrower
@@ -60,6 +62,9 @@ func Describe(r query.Reader, req DescribeRequest) (*v1.DescribeResponse, error)
 		Truncated:  !allPredicates || !allNarrower || !allReferrers || expired != "",
 		Expired:    expired != "",
 		NextCursor: w.Next(max(len(predicates), len(narrower), len(referrers))), Index: r.Index(),
+	}
+	if len(out.ReferredBy) > 0 && req.OnReferrers != nil {
+		req.OnReferrers()
 	}
 	if _, out.Label, err = label.Among(r, names); err != nil {
 		return nil, err

@@ -61,3 +61,29 @@ func TestAuditEventsAreFoundByWhatThePageShows(t *testing.T) {
 		admin.open("/console/audit?" + filter).in("acts").shows(want)
 	}
 }
+
+func TestTheScansForAChooserOnlyMayCoverASubject(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	s.dispute("Snowdon")
+
+	admin := s.signIn(rootKey)
+	admin.open("/console/table")
+	found, err := s.api.Reads(t.Context(), client.ActsQuery{Subject: "Snowdon"})
+	s.must(nil, err)
+
+	scans := 0
+	for _, read := range found.Queries {
+		if read.Path != "/v1/subjects" {
+			continue
+		}
+
+		scans++
+		if !read.ConsoleScan || !read.MayCover {
+			t.Errorf("the scan counts as a read: %+v", read)
+		}
+	}
+	if scans == 0 {
+		t.Errorf("no scan is among %+v", found.Queries)
+	}
+}

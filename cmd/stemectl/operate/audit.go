@@ -27,7 +27,7 @@ role auditor or admin.
 The kinds are ` + kindsOfActs() + `.
 
 --kind read lists the reads of all nodes instead, and says from when each node's log is complete.
-With --subject, it includes the tables, exports and watches that may cover that subject. It fails
+With --subject, it includes the reads that may cover that subject, such as tables. It fails
 after printing if a node could not be searched.
 
 Events that cannot be replicated yet wait on the node that recorded them, and only that node lists

@@ -81,12 +81,18 @@ func TestARequestIsToldTheProgressUntilThePartIsComplete(t *testing.T) {
 
 func TestOnlyANeedStartsABuild(t *testing.T) {
 	withNode(t, time.Hour, func(t *testing.T, f *fixture) {
+		waiving := func(ctx context.Context) context.Context {
+			ctx = f.Serve(ctx)
+			Waive(ctx, Search)
+			return ctx
+		}
+
 		for name, c := range map[string]struct {
 			serve func(context.Context) context.Context
 			part  Part
 		}{
 			"a server":    {func(ctx context.Context) context.Context { return ctx }, Search},
-			"waived":      {func(ctx context.Context) context.Context { return f.Serve(ctx, Search) }, Search},
+			"waived":      {waiving, Search},
 			"not offered": {func(ctx context.Context) context.Context { return f.Serve(ctx) }, Truth},
 		} {
 			ctx := c.serve(t.Context())

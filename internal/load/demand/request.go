@@ -30,13 +30,16 @@ type need struct {
 	result   any
 }
 
-// Serve returns the context for one request. It does without the parts that are waived.
-func (n *Node) Serve(ctx context.Context, waived ...Part) context.Context {
-	ctx = context.WithValue(ctx, requestKey{}, &request{node: n})
-	for _, part := range waived {
-		Waive(ctx, part)
+// Serve returns the context for one request.
+func (n *Node) Serve(ctx context.Context) context.Context {
+	return context.WithValue(ctx, requestKey{}, &request{node: n})
+}
+
+// Keep makes the node of a request keep its parts current from now on.
+func Keep(ctx context.Context) {
+	if r, ok := ctx.Value(requestKey{}).(*request); ok {
+		r.node.Keep()
 	}
-	return ctx
 }
 
 // Waive makes a request use a part as it is from now on, as on a server.
