@@ -90,8 +90,7 @@ func (e *Error) under(parent string) *Error {
 
 // recode gives an error of one code another one.
 func recode(err error, from, to string) error {
-	var fault *Error
-	if errors.As(err, &fault) && fault.Code == from {
+	if fault, ok := errors.AsType[*Error](err); ok && fault.Code == from {
 		fault.Code = to
 	}
 	return err

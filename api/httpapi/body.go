@@ -148,8 +148,7 @@ func decodeStrictly(body []byte, into any) error {
 	if err == nil {
 		return refuseNullItems(body, into)
 	}
-	var refused *assertion.Error
-	if errors.As(err, &refused) {
+	if _, ok := errors.AsType[*assertion.Error](err); ok {
 		return err
 	}
 	f := &fault.Error{Code: assertion.CodeInvalidField, Detail: err.Error(), Fix: "send the fields that /docs lists, with their types"}

@@ -82,8 +82,7 @@ func asCoded(err error) error {
 // unavailable reports whether the same run may succeed later: nobody answered, or
 // the cluster could take no write.
 func unavailable(err error) bool {
-	var refusal *client.Error
-	if errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*client.Error](err); ok {
 		switch refusal.Status {
 		case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 			return true

@@ -54,12 +54,10 @@ var clusterFaults = []clusterFault{
 
 // Of turns any error into the Error that a client may see.
 func Of(err error) *Error {
-	var own *Error
-	if errors.As(err, &own) {
+	if own, ok := errors.AsType[*Error](err); ok {
 		return own
 	}
-	var refused *assertion.Error
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*assertion.Error](err); ok {
 		return &Error{Code: refused.Code, Field: refused.Field, Detail: refused.Detail, Fix: refused.Fix}
 	}
 	if errors.Is(err, cluster.ErrMinIndexBeyondLog) {

@@ -16,8 +16,7 @@ func (e *Error) Unwrap() error { return e.Err }
 // Of is the exit code that err, or the first in its tree that has one, carries;
 // otherwise the given one.
 func Of(err error, otherwise int) int {
-	var coded *Error
-	if errors.As(err, &coded) {
+	if coded, ok := errors.AsType[*Error](err); ok {
 		return coded.Code
 	}
 	return otherwise
