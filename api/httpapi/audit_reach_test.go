@@ -42,26 +42,32 @@ func (f *fixture) readersOf(subject string, headers ...string) string {
 	return foundRead
 }
 
-// plantMarkers gives some subjects a value that nothing else has, and returns each subject with its marker.
-func plantMarkers(s *stocked) map[string]string {
+// plantMarkers gives some subjects a value that nothing else has, and returns each subject with its marker. It also
+// returns requests that name a marked claim or subject in their path.
+func plantMarkers(s *stocked) (markers map[string]string, targets []string) {
 	says := func(subject, predicate, value, source string) *assertion.Assertion {
 		return teamClaim(askingTeam, subject, predicate, assertion.Text(value), source, now-10)
 	}
+	marked := says("item/0003", "note", "markedclaim", "memo 0")
+	example := teamClaim("", "Semaglutide", "nausea_rate", assertion.Text("markedexample"), "label", now-10)
+
 	s.record(
-		says("item/0003", "note", "markedclaim", "memo 0"), says("item/0003", "note", "spring", "shop"),
+		marked, example, says("item/0003", "note", "spring", "shop"),
 		says("item/0003:staff", "price", "markednarrower", "memo 0"),
 		says("patient", "note", "spring", "shop"), says("patient", "note", "autumn", "memo 0"),
-		&assertion.Alias{Name: askingTeam + "nickname", Canonical: askingTeam + "item/0003"},
+		&assertion.Alias{Name: "red/nickname", Canonical: "red/item/0003"},
 	)
 	s.record(
-		&assertion.Settlement{Subject: askingTeam + "patient", Predicate: "note", Value: new(assertion.Text("markeddecision")), Reason: "checked"},
-		&assertion.Settlement{Subject: askingTeam + "unclaimed", Predicate: "note", Value: new(assertion.Text("markedunclaimed")), Reason: "checked"},
+		&assertion.Settlement{Subject: "red/patient", Predicate: "note", Value: new(assertion.Text("markeddecision")), Reason: "checked"},
+		&assertion.Settlement{Subject: "red/unclaimed", Predicate: "note", Value: new(assertion.Text("markedunclaimed")), Reason: "checked"},
 	)
 
-	return map[string]string{
-		askingTeam + "item/0003": "markedclaim", askingTeam + "item/0003:staff": "markednarrower",
-		askingTeam + "patient": "markeddecision", askingTeam + "unclaimed": "markedunclaimed",
+	markers = map[string]string{
+		"red/item/0003": "markedclaim", "red/item/0003:staff": "markednarrower", "Semaglutide": "markedexample",
+		"red/patient": "markeddecision", "red/unclaimed": "markedunclaimed",
 	}
+	hash := marked.ContentHash().String()
+	return markers, []string{"/v1/assertions/" + hash, "/v1/trace/" + hash, "/v1/subjects/red%2Fpatient", "/v1/subjects/red%2Funclaimed"}
 }
 
 // markerRequests are the small requests of a route, and those that its parameters allow for the marked subjects.
@@ -75,7 +81,7 @@ func markerRequests(route httpapi.ReadRoute) (targets []string) {
 
 	for _, subject := range []string{"", "red/*", "red/item/0003", "red/nickname", "red/patient", "red/unclaimed"} {
 		for _, others := range []string{
-			"", "predicate=note", "predicate=price&lens=consensus", "predicate=price", "from=1&predicate=note", "after=0&predicate=note",
+			"", "limit=1000", "predicate=note", "predicate=price&lens=consensus", "predicate=price", "from=1&predicate=note", "after=0&predicate=note",
 			"q=note", "q=note&by=value", "q=note&by=context", "where=note", "by=note", "path=note", "prefer={source}", "show=note&with=answers",
 		} {
 			params := "subject=" + subject + "&" + others
@@ -96,43 +102,58 @@ func markerRequests(route httpapi.ReadRoute) (targets []string) {
 
 func TestTheAuditSearchFindsEveryReadThatShowsAMarker(t *testing.T) {
 	s, root := newStocked(t, 2), "X-API-Key: "+rootSecret
-	markers := plantMarkers(s)
+	markers, inPaths := plantMarkers(s)
 
-	shownBy := map[string]map[string]bool{}
-	for _, route := range httpapi.ReadRoutes() {
-		if route.Path == "/v1/cluster/backup" || strings.HasPrefix(route.Path, "/debug/") { // these are no reads of subjects
-			continue
-		}
+	shownBy, sent := map[string]map[string]bool{}, 0
+	for _, marker := range markers {
+		shownBy[marker] = map[string]bool{}
+	}
+	check := func(method, target string) {
+		sent++
+		id := fmt.Sprint("marker-", sent)
+		response := s.respond(method, target, id)
 
-		targets := markerRequests(route)
-		if route.Path == "/v1/subjects/{name}" {
-			targets = append(targets, "/v1/subjects/red%2Fpatient", "/v1/subjects/red%2Funclaimed")
-		}
-		for i, target := range targets {
-			id := fmt.Sprint("marker-", i)
-			response := s.respond(route.Method, target, id)
-			for subject, marker := range markers {
-				if !strings.Contains(response, marker) {
-					continue
-				}
-				if shownBy[marker] == nil {
-					shownBy[marker] = map[string]bool{}
-				}
-				shownBy[marker][route.Path] = true
+		for subject, marker := range markers {
+			if !strings.Contains(response, marker) {
+				continue
+			}
 
-				newest := s.audited(1, root)[0]
-				isRecorded := newest.RequestID == id && strings.HasPrefix(newest.Path, strings.Split(route.Path, "{")[0])
-				if !isRecorded || s.readersOf(subject, root) == notFound {
-					t.Errorf("%s %s shows %s, and the search for %s does not find it", route.Method, target, marker, subject)
-				}
+			newest := s.audited(1, root)[0]
+			shownBy[marker][newest.Path] = true
+			if newest.RequestID != id || s.readersOf(subject, root) == notFound {
+				t.Errorf("%s %s shows %s, and the search for %s does not find it", method, target, marker, subject)
 			}
 		}
 	}
 
-	for _, marker := range markers {
-		t.Log(marker, slices.Sorted(maps.Keys(shownBy[marker])))
-		if len(shownBy[marker]) < 5 {
-			t.Errorf("%s is shown only by %v", marker, shownBy[marker])
+	for _, target := range inPaths {
+		check(http.MethodGet, target)
+	}
+
+	reads := map[httpapi.Route]bool{}
+	for _, route := range httpapi.ReadRoutes() {
+		reads[route.Route] = true
+		if route.Path == "/v1/cluster/backup" { // which is an audit event
+			continue
+		}
+		for _, target := range markerRequests(route) {
+			check(route.Method, target)
+		}
+	}
+
+	// No write is recorded as a read, so none may show a marker. They come last, because they change the answers.
+	examples := newContract(t, newFixture(t))
+	byName := func(a, b httpapi.Route) int { return strings.Compare(a.Path+a.Method, b.Path+b.Method) }
+	for _, route := range slices.SortedFunc(slices.Values(s.server.Routes()), byName) {
+		if !reads[route] {
+			target, body := examples.request(strings.ToLower(route.Method), route.Path, false)
+			check(route.Method, target+" "+body)
+		}
+	}
+
+	for marker, paths := range shownBy {
+		if len(paths) < 5 {
+			t.Errorf("%s is shown only by %v", marker, paths)
 		}
 	}
 }

@@ -2865,11 +2865,15 @@ export interface components {
             agent_id?: components["schemas"]["AgentID"];
             /** @description The time on the node's clock, in Unix seconds. */
             asked_at: number;
+            /** @description `claims` has a claim for each value that the response showed. Only the routes for which that depends on the response have it, such as a search. */
+            cites_all?: boolean;
             /** @description The claims that the response cites, at most 100, such as the sources of an answer or the claims of a list. A skeptic's or layered result that cites none, constraints, a context and a list of subjects have the newest claims on their questions, whether they counted or not. The list is empty for other responses without claims, and for an export and a watch, which are recorded when they begin. */
             claims: components["schemas"]["Hash"][];
             /** @description How fresh that state had to be. */
             consistency: string;
-            /** @description A condition or a column passed through a reference, so that the read may have reached any subject that its API key can see. */
+            /** @description The console has made the read for itself, as to fill a chooser, and has not shown its claims. */
+            console_scan?: boolean;
+            /** @description A condition or a column passed through a reference, or that the response listed those to a subject. The read may then have reached any subject that its API key can see. */
             followed_references?: boolean;
             /** @description Present if the record stands for no read, but for a time from which reads may be missing. */
             gap?: components["schemas"]["AuditGap"];
@@ -2881,7 +2885,7 @@ export interface components {
             key_id?: string;
             /** @description The present name of that key. */
             key_name?: string;
-            /** @description The read neither names nor cites the subject that was searched for, but may have included it, as a table, an export or a watch may. */
+            /** @description The read may have shown the subject that was searched for, but that its record cannot tell, as for a table, a list of decisions or the answer on a broader subject. */
             may_cover?: boolean;
             node: string;
             /** @description The path of the request. An erasure may replace it with the pattern of its route. */
@@ -5364,6 +5368,8 @@ export interface components {
             field?: string;
             /** @description What to do. */
             fix?: string;
+            /** @description A node is overloaded only for heavy reads, and has room for other requests. */
+            heavy_read?: boolean;
             /** @description From when on a question can be asked, if the request was about an earlier time. */
             history_expired?: components["schemas"]["QuestionHorizon"];
             /** @description The path of the request. */

@@ -1496,6 +1496,8 @@ class AuditRecord(TypedDict):
     consistency: str
     claims: list[Hash]
     request_id: str
+    cites_all: NotRequired[bool]
+    console_scan: NotRequired[bool]
     followed_references: NotRequired[bool]
     may_cover: NotRequired[bool]
     gap: NotRequired[AuditGap]
@@ -2872,6 +2874,7 @@ class Problem(TypedDict):
     fix: NotRequired[str]
     request_id: str
     trace_id: NotRequired[str]
+    heavy_read: NotRequired[bool]
     checks: NotRequired[list[Check]]
     work: NotRequired[WorkDemand]
     did_you_mean: NotRequired[list[Suggestion]]
