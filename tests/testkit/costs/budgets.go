@@ -46,10 +46,10 @@ func budgets() []Budget {
 		{"all 100 entries of a full audit log", KeysRead, 100},
 
 		// assertion: one claim with a text of 256 bytes and one signer.
-		{"read a claim from JSON", Allocations, 37},
-		{"read a claim from JSON", Bytes, 1764},
-		{"check a claim", Allocations, 24},
-		{"check a claim", Bytes, 740},
+		{"read a claim from JSON", Allocations, 14},
+		{"read a claim from JSON", Bytes, 1092},
+		{"check a claim", Allocations, 1},
+		{"check a claim", Bytes, 67},
 		{"hash a claim", Allocations, 0},
 		{"hash a claim", Bytes, 0},
 		{"verify a claim", Allocations, 4},
