@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/incomplete"
 )
 
 // ExportQuery selects what an export holds; the zero value is everything.
@@ -40,7 +40,7 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 	}
 
 	if lacksExpired(q.Since, body.CompleteFrom) {
-		c.warnings.ofGaps(ctx).Warn(gaps.Thinned)
+		c.warnings.ofIncomplete(ctx).Warn(incomplete.Thinned)
 	}
 	return body, nil
 }

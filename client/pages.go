@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/incomplete"
 )
 
 // Rows walks the rows of a table until the end or the first error. It reads pages of Limit rows, by default v1.MaxLimit,
@@ -24,7 +24,7 @@ func (c *Client) Rows(ctx context.Context, q TableQuery) iter.Seq2[*v1.TableRow,
 			return got, err
 		}
 
-		if loss, ok := errors.AsType[*gaps.Loss](gaps.Refuse(gaps.Own(end))); ok && !q.AcceptLoss {
+		if loss, ok := errors.AsType[*incomplete.Loss](incomplete.Refuse(incomplete.Own(end))); ok && !q.AcceptLoss {
 			return got, fmt.Errorf("%w: %s; %s", ErrIncompleteTable, loss.Detail, loss.Fix("AcceptLoss (strict=false)"))
 		}
 

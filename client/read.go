@@ -12,7 +12,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/incomplete"
 	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
@@ -204,8 +204,8 @@ func (c *Client) Query(ctx context.Context, q Query) (*v1.QueryResponse, error) 
 // first error. The client logs a warning if the list lacks claims that have expired.
 func (c *Client) All(ctx context.Context, q Query) iter.Seq2[*v1.Assertion, error] {
 	return func(yield func(*v1.Assertion, error) bool) {
-		warner := c.warnings.ofGaps(ctx)
-		c.claims(ctx, q, func(page *v1.QueryResponse) { warner.Warn(gaps.Own(page)...) })(yield)
+		warner := c.warnings.ofIncomplete(ctx)
+		c.claims(ctx, q, func(page *v1.QueryResponse) { warner.Warn(incomplete.Own(page)...) })(yield)
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/incomplete"
 )
 
 // WithLogger sets where the client warns of writes that do not count, once for each reason, of claims that
@@ -56,9 +56,9 @@ func (w *warnings) log(ctx context.Context, message string, attributes ...any) {
 	cmp.Or(w.logger, slog.Default()).WarnContext(ctx, message, attributes...)
 }
 
-// ofGaps returns the warner for a read that hands on less than the whole response.
-func (w *warnings) ofGaps(ctx context.Context) *gaps.Warner {
-	return &gaps.Warner{Log: func(gap gaps.Gap) { w.log(ctx, "a result from StemeDB is incomplete: "+string(gap)) }}
+// ofIncomplete returns the warner for a read that hands on less than the whole response.
+func (w *warnings) ofIncomplete(ctx context.Context) *incomplete.Warner {
+	return &incomplete.Warner{Log: func(reason incomplete.Reason) { w.log(ctx, "a result from StemeDB is incomplete: "+string(reason)) }}
 }
 
 // noteBatch takes the results of a batch, which may be nil.

@@ -90,12 +90,12 @@ type FSM struct {
 	closing sync.WaitGroup // databases that were swapped out and still have views
 
 	position     appliedHistory
-	lastFromRaft atomic.Uint64                // last entry that raft has handed over, 0 before the first
-	format       atomic.Uint32                // of the database that is served
-	expiry       atomic.Pointer[expiry.State] // of the database that is served
-	gaps         atomic.Pointer[cluster.Gaps] // of the database that is served
-	jobs         atomic.Uint64                // that are unfinished in the database that is served
-	jobSignal    chan struct{}                // holds an element if there has been a job since it was last emptied
+	lastFromRaft atomic.Uint64                         // last entry that raft has handed over, 0 before the first
+	format       atomic.Uint32                         // of the database that is served
+	expiry       atomic.Pointer[expiry.State]          // of the database that is served
+	skipped      atomic.Pointer[cluster.SkippedRanges] // of the database that is served
+	jobs         atomic.Uint64                         // that are unfinished in the database that is served
+	jobSignal    chan struct{}                         // holds an element if there has been a job since it was last emptied
 	// expirySignal has a value after the setting of expiry has changed.
 	expirySignal chan struct{}
 	failure      atomic.Pointer[error]
@@ -233,7 +233,7 @@ func (f *FSM) publishStored() error {
 	defer v.Close()
 	f.format.Store(uint32(v.Format()))
 	f.expiry.Store(new(v.Expiry()))
-	f.gaps.Store(new(v.Gaps()))
+	f.skipped.Store(new(v.SkippedRanges()))
 	f.noteWork(v.Work())
 	f.position.reset(appliedState{v.Applied().Index, v.Digest(), v.Count()})
 	return nil

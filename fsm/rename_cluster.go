@@ -64,10 +64,10 @@ func (f *FSM) SkipTo(start uint64, clusterID string) error {
 	return f.publishStored()
 }
 
-// Gaps are those of the applied state. It never waits.
-func (f *FSM) Gaps() cluster.Gaps {
-	if gaps := f.gaps.Load(); gaps != nil {
-		return *gaps
+// SkippedRanges are those of the applied state. It never waits.
+func (f *FSM) SkippedRanges() cluster.SkippedRanges {
+	if skipped := f.skipped.Load(); skipped != nil {
+		return *skipped
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ const firstFormat = 1
 type head struct {
 	applied cluster.Applied
 	cluster string
-	gaps    cluster.Gaps
+	skipped cluster.SkippedRanges
 	format  uint16 // of commands, as the cluster writes them
 	count   uint64
 	pending uint64 // quarantined claims that nobody has reviewed
@@ -121,7 +121,7 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 	if h.unlisted, err = d.readUnlisted(r); err != nil {
 		return nil, err
 	}
-	if h.gaps, err = d.readGaps(r); err != nil {
+	if h.skipped, err = d.readSkippedRanges(r); err != nil {
 		return nil, err
 	}
 	h.keys, err = d.readKeys(r)

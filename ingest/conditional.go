@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/counts"
+	"github.com/stemedb/stemedb/query/writecheck"
 )
 
 // A conditional write is a batch whose claims are stored together or not at all. This node checks all of it before
@@ -215,11 +215,11 @@ func (w *write) foresee(c *conditionalWrite) error {
 			return err
 		}
 
-		next := counts.Write{Index: r.Index() + 1, Standing: w.Standing}
+		next := writecheck.Write{Index: r.Index() + 1, Standing: w.Standing}
 		for i, claim := range c.claims {
-			next.Lines = append(next.Lines, counts.Line{Claim: claim, Hash: *c.results[i].Hash, Status: v1.StatusCreated})
+			next.Lines = append(next.Lines, writecheck.Line{Claim: claim, Hash: *c.results[i].Hash, Status: v1.StatusCreated})
 		}
-		judged, err := counts.JudgeOwn(r, next)
+		judged, err := writecheck.JudgeOwn(r, next)
 		for i := range c.results {
 			c.results[i].WhyNot, c.results[i].Standing = judged[i].WhyNot, judged[i].Standing
 			if w.expired[c.claims[i]] {

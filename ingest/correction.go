@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/counts"
+	"github.com/stemedb/stemedb/query/writecheck"
 )
 
 // correct stores the verified correction of a request. If its claim cannot count, it stores only that.
@@ -54,7 +54,7 @@ func reportPast(answer *v1.AssertResponse) {
 	answer.OwnClaims = nil
 }
 
-// findObstacle is counts.Obstacle for the current state. It returns nil for a correction that will be refused.
+// findObstacle is writecheck.Obstacle for the current state. It returns nil for a correction that will be refused.
 func (w *write) findObstacle() (obstacle *v1.WhyNot, _ error) {
 	if w.Staged {
 		return nil, nil
@@ -79,20 +79,20 @@ func (w *write) findObstacle() (obstacle *v1.WhyNot, _ error) {
 			targets = append(targets, target)
 		}
 
-		obstacle, err = counts.Obstacle(r, claim, targets)
+		obstacle, err = writecheck.Obstacle(r, claim, targets)
 		return err
 	})
 	return obstacle, err
 }
 
-// findDisplaced is counts.Displaced for the current state.
+// findDisplaced is writecheck.Displaced for the current state.
 func (w *write) findDisplaced(correction *assertion.Correction) (displaced []v1.OwnClaim) {
 	if w.Staged || w.NoHints || !correction.Claim.Complete() {
 		return nil
 	}
 
 	w.readForHints(func(r query.Reader) (err error) {
-		displaced, err = counts.Displaced(r, correction)
+		displaced, err = writecheck.Displaced(r, correction)
 		return err
 	})
 	return displaced

@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/process/tracing"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/counts"
+	"github.com/stemedb/stemedb/query/writecheck"
 )
 
 // maxWaitToJudge is how long a node that is behind holds back the response to a stored write.
@@ -42,7 +42,7 @@ func (w *write) judge(entry assertion.Entry, answer *v1.AssertResponse) {
 }
 
 func (w *write) judgeClaim(claim *assertion.Assertion, answer *v1.AssertResponse) (*v1.WhyNot, error) {
-	written := counts.Write{Index: answer.Index, Lines: []counts.Line{{Claim: claim, Hash: answer.Hash, Status: answer.Status}}}
+	written := writecheck.Write{Index: answer.Index, Lines: []writecheck.Line{{Claim: claim, Hash: answer.Hash, Status: answer.Status}}}
 	needed := written.Needs()
 	if w.corrected != nil {
 		needed = answer.Index
@@ -67,11 +67,11 @@ func (w *write) judgeBatch(index uint64, claims []*assertion.Assertion, indexes 
 		return
 	}
 
-	written := counts.Write{Index: index, Lines: make([]counts.Line, 0, len(claims)), Standing: w.Standing}
+	written := writecheck.Write{Index: index, Lines: make([]writecheck.Line, 0, len(claims)), Standing: w.Standing}
 	stored := make([]*v1.BatchResult, 0, len(claims))
 	for i, claim := range claims {
 		if result := &results[indexes[i]]; result.Status != v1.StatusRefused {
-			written.Lines = append(written.Lines, counts.Line{Claim: claim, Hash: *result.Hash, Status: result.Status})
+			written.Lines = append(written.Lines, writecheck.Line{Claim: claim, Hash: *result.Hash, Status: result.Status})
 			stored = append(stored, result)
 		}
 	}
@@ -88,14 +88,14 @@ func (w *write) judgeBatch(index uint64, claims []*assertion.Assertion, indexes 
 	}
 }
 
-func (w *write) judgeClaims(needed uint64, written counts.Write) (_ map[int]counts.Result, err error) {
+func (w *write) judgeClaims(needed uint64, written writecheck.Write) (_ map[int]writecheck.Result, err error) {
 	r, err := w.readerToJudge(needed)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, r.View.Close()) }()
 
-	return counts.Judge(r, written)
+	return writecheck.Judge(r, written)
 }
 
 // judgeSupersessions returns why the first of some supersessions that does not count does not, or nil.
@@ -111,7 +111,7 @@ func (w *write) judgeSupersessions(index uint64, supersessions ...*assertion.Sup
 			continue
 		}
 
-		why, err := counts.JudgeSupersession(r, index, s)
+		why, err := writecheck.JudgeSupersession(r, index, s)
 		if err != nil {
 			return nil, err
 		}

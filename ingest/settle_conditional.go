@@ -71,7 +71,7 @@ func describeDecision(d *v1.PastDecision) string {
 // checkLastDecisions refuses conditions that name a decision which a restore has lost.
 func checkLastDecisions(r query.Reader, s *assertion.Settlements) error {
 	for i := range s.Decisions {
-		if err := r.View.Gaps().Check(s.Decisions[i].LastDecision); err != nil {
+		if err := r.View.SkippedRanges().Check(s.Decisions[i].LastDecision); err != nil {
 			return lostIndex("last_decision", err)
 		}
 	}

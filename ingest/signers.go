@@ -11,10 +11,10 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/process/tracing"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/counts"
+	"github.com/stemedb/stemedb/query/writecheck"
 )
 
-// A claim that is meant to replace a value is refused where another signer keeps its source's values (counts.SignerCheck).
+// A claim that is meant to replace a value is refused where another signer keeps its source's values (writecheck.SignerCheck).
 // This node checks that before the log. The log only refuses a first value that another has overtaken since.
 
 // signerFindings is what the check has found for the claims of a request. It is zero for updates.
@@ -73,9 +73,9 @@ func (w *write) checkSigners(claims ...*assertion.Assertion) error {
 // findSigners fills in w.signers from one state.
 func (w *write) findSigners(r query.Reader, claims []*assertion.Assertion) (err error) {
 	w.signers = signerFindings{}
-	check := counts.SignerCheck{Reader: r, Imported: w.Cells, Staged: w.Staged}
+	check := writecheck.SignerCheck{Reader: r, Imported: w.Cells, Staged: w.Staged}
 
-	var access counts.Access
+	var access writecheck.Access
 	var last *assertion.Assertion
 	for _, claim := range claims {
 		if !w.replaces(claim) {
@@ -102,7 +102,7 @@ func isSameList(a, b *assertion.Assertion) bool {
 		a.List() != "" && a.List() == b.List() && slices.Equal(assertion.Signers(a), assertion.Signers(b))
 }
 
-func (w *write) noteFirst(r query.Reader, claim *assertion.Assertion, access counts.Access) {
+func (w *write) noteFirst(r query.Reader, claim *assertion.Assertion, access writecheck.Access) {
 	found := &w.signers
 	if found.firsts == nil {
 		found.firsts, found.refusals = map[*assertion.Assertion]*assertion.FirstValue{}, map[*assertion.Assertion]*v1.WhyNot{}

@@ -28,7 +28,7 @@ func (w *write) checkIndex(r query.Reader) error {
 	if since > r.Index() {
 		return lostIndex("unchanged_since", fmt.Errorf("%w: the log ends at %d, and not at %d or later", cluster.ErrNotInLog, r.Index(), since))
 	}
-	if err := r.View.Gaps().Check(since); err != nil {
+	if err := r.View.SkippedRanges().Check(since); err != nil {
 		return lostIndex("unchanged_since", err)
 	}
 	return nil

@@ -262,8 +262,8 @@ func (k *identityKeeper) databaseID() string {
 	}
 	defer view.Close()
 
-	if gaps := view.Gaps(); len(gaps) > 0 {
-		return gaps[0].ClusterID
+	if skipped := view.SkippedRanges(); len(skipped) > 0 {
+		return skipped[0].ClusterID
 	}
 	return view.ClusterID()
 }

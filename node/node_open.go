@@ -188,7 +188,7 @@ func (n *Node) startRaft() error {
 // startSync starts the gossip and the comparison with the other nodes.
 func (n *Node) startSync() (err error) {
 	n.tracker, err = convergence.New(convergence.Config{
-		DigestAt: n.storage.fsm.DigestAt, Gaps: n.storage.fsm.Gaps, Now: n.cfg.Now, Interval: n.cfg.SyncInterval,
+		DigestAt: n.storage.fsm.DigestAt, SkippedRanges: n.storage.fsm.SkippedRanges, Now: n.cfg.Now, Interval: n.cfg.SyncInterval,
 		ProbeInterval: health.RenewInterval, Registerer: n.cfg.Registerer, Logger: n.log,
 	})
 	if err != nil {

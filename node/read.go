@@ -129,7 +129,7 @@ func (r *reader) readAt(ctx context.Context, c cluster.Consistency) (*index.View
 	if err != nil {
 		return nil, err
 	}
-	if err := view.Gaps().Check(c.MinIndex, c.After); err != nil {
+	if err := view.SkippedRanges().Check(c.MinIndex, c.After); err != nil {
 		return nil, errors.Join(err, view.Close())
 	}
 	if c.Since != 0 {

@@ -210,7 +210,7 @@ func (v *statusView) entriesBehind(status convergence.Status) (applied, behind u
 	for _, peer := range status.Peers {
 		commit = max(commit, peer.CommitIndex)
 	}
-	return applied, v.fsm.Gaps().Entries(applied, commit)
+	return applied, v.fsm.SkippedRanges().Entries(applied, commit)
 }
 
 // Health is the node's own state in short; it never waits.

@@ -10,7 +10,7 @@
 // Reader. The others are in the parts lint, schemachange, records, changes, find, recall, periods, texts, table, disputes, oldclaims and review,
 // which import this package. They get the labels of matched rows from package label, and go through
 // many entities with package pass. Package history replays the past of a question.
-// Exports are made by package exporter, and package counts says whether a write counts. Package answercache
+// Exports are made by package exporter, and package writecheck says whether a write counts. Package answercache
 // keeps encoded answers.
 //
 // # What it owns

@@ -17,7 +17,7 @@ const maxSinceRecords = 100_000
 // unchangedSince reports whether nothing has changed the claims of a source after a log index, apart
 // from the import that made its latest edition. It says no if it cannot tell.
 func (r Reader) unchangedSince(source assertion.Hash, since uint64) (bool, error) {
-	if err := r.View.Gaps().Check(since); err != nil {
+	if err := r.View.SkippedRanges().Check(since); err != nil {
 		return false, err
 	}
 	if since > r.Index() {

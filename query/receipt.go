@@ -96,10 +96,10 @@ func (r Reader) NodeKeys(struct{}) (*v1.NodeKeysResponse, error) {
 	if out.Revoked, err = r.voidKeysInside(); err != nil {
 		return nil, err
 	}
-	for _, gap := range r.View.Gaps() {
-		out.FormerClusterIDs = append(out.FormerClusterIDs, gap.ClusterID)
+	for _, skipped := range r.View.SkippedRanges() {
+		out.FormerClusterIDs = append(out.FormerClusterIDs, skipped.ClusterID)
 	}
-	out.FormerClusterIDs = slices.Compact(out.FormerClusterIDs) // an interrupted recovery may have left two gaps
+	out.FormerClusterIDs = slices.Compact(out.FormerClusterIDs) // an interrupted recovery may have left two skipped ranges
 	for i, k := range keys {
 		out.Keys[i] = v1.NodeKey{NodeKey: *k.Entry, Commit: v1.FromCommit(k.Commit)}
 	}

@@ -53,8 +53,8 @@ type StateView interface {
 	// Digest is the hash over all of its records.
 	Digest() assertion.Hash
 	ClusterID() string
-	// Gaps are the log indexes that restores and recoveries have skipped.
-	Gaps() cluster.Gaps
+	// SkippedRanges are the log indexes that restores and recoveries have skipped.
+	SkippedRanges() cluster.SkippedRanges
 	// Format is the cluster version.
 	Format() uint16
 	// Count is the number of claims.

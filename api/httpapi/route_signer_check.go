@@ -9,11 +9,11 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/query/counts"
+	"github.com/stemedb/stemedb/query/writecheck"
 )
 
 func checkSignerRoute() route {
-	return readRoute(parseSignerCheck, counts.FindLostKey, route{
+	return readRoute(parseSignerCheck, writecheck.FindLostKey, route{
 		method: http.MethodPost, path: "/v1/signers/check", access: auth.Read, writeOnly: ownSourcesByReader, scope: noSubject,
 		weight: smallWeight, citesAll: always,
 		id: "checkSigner", tag: tagClaims, summary: "Whether an agent's lost signing key is in the way",
@@ -26,7 +26,7 @@ func checkSignerRoute() route {
 	})
 }
 
-func parseSignerCheck(c *call) counts.LostKeyRequest {
+func parseSignerCheck(c *call) writecheck.LostKeyRequest {
 	var limits []listLimit
 	for _, field := range []string{"claims", "updates", "replaces", "outdated", "others"} {
 		limits = append(limits, listLimit{field, v1.MaxBatchClaims, assertion.CodeInvalidField})
@@ -42,7 +42,7 @@ func parseSignerCheck(c *call) counts.LostKeyRequest {
 	req := body.SignerCheckRequest
 	req.Claims, req.Updates = c.unsignedClaims(body.Claims), c.unsignedClaims(body.Updates)
 	c.requireAgent(req.AgentID)
-	return counts.LostKeyRequest{SignerCheckRequest: req, CannotStateName: auth.Scope(c.key) != ""}
+	return writecheck.LostKeyRequest{SignerCheckRequest: req, CannotStateName: auth.Scope(c.key) != ""}
 }
 
 // unsignedClaims reads claims on subjects in the scope, and drops their signatures.

@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/incomplete"
 	"github.com/stemedb/stemedb/internal/text/sheet"
 	"github.com/stemedb/stemedb/query/table"
 )
@@ -57,7 +57,7 @@ func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) erro
 	defer context.AfterFunc(s.draining, stop)()
 	to := &exportStream{server: s, call: c}
 	err := file.write(ctx, c, rows, to)
-	if loss, ok := errors.AsType[*gaps.Loss](err); ok {
+	if loss, ok := errors.AsType[*incomplete.Loss](err); ok {
 		err = refusalOf(loss)
 	}
 
@@ -86,7 +86,7 @@ func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) erro
 	return err
 }
 
-func refusalOf(loss *gaps.Loss) error {
+func refusalOf(loss *incomplete.Loss) error {
 	if loss.Expired {
 		return &fault.Error{Code: v1.CodeHistoryExpired, Detail: loss.Detail, Fix: loss.Fix("strict=false")}
 	}
@@ -101,7 +101,7 @@ func (f *tableFile) check(line v1.TableLine) error {
 	case line.Row != nil:
 		return f.layout.Check(line.Row, f.format)
 	default:
-		return gaps.Refuse(gaps.Own(line.End))
+		return incomplete.Refuse(incomplete.Own(line.End))
 	}
 }
 

@@ -28,7 +28,7 @@ type auditView struct {
 // Request and Gap put a record of a read into words.
 func (*auditView) Request(read v1.AuditRecord) string { return presentation.Request(read) }
 
-func (*auditView) Gap(gap *v1.AuditGap) string { return presentation.Gap(gap, moment) }
+func (*auditView) Gap(gap *v1.AuditGap) string { return presentation.AuditGap(gap, moment) }
 
 // Unsearched counts the nodes whose reads are missing.
 func (view *auditView) Unsearched() (n int) {

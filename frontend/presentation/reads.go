@@ -26,8 +26,8 @@ var gapCauses = map[string]string{
 	v1.GapDamaged:     "the log was damaged",
 }
 
-// Gap says when reads may be missing, and why. moment formats Unix seconds.
-func Gap(gap *v1.AuditGap, moment func(uint64) string) string {
+// AuditGap says when reads may be missing, and why. moment formats Unix seconds.
+func AuditGap(gap *v1.AuditGap, moment func(uint64) string) string {
 	period := "up to " + moment(gap.Until)
 	if gap.From != 0 {
 		period = "from " + moment(gap.From) + " to " + moment(gap.Until)

@@ -44,7 +44,7 @@
 //     (node.TestAStateIsNotContinuedByAnotherHistory).
 //   - The new cluster has a new id, so that nodes of the old one cannot mix with it. A recovered
 //     member keeps its promises, while a restored node is a new member.
-//   - A new cluster reuses no log index. Its gap comes before whatever is added to the state (gap.go,
+//   - A new cluster reuses no log index. The skipped range comes before whatever is added to the state (skip_indexes.go,
 //     TestEachLineOfRestoresKeepsItsErasuresAndItsIndexes).
 //   - A new cluster has paused expiry, whether it was restored or recovered.
 //   - Files that root creates belong to the owner of the data directory

@@ -123,8 +123,8 @@ func (s *erasureSearch) all() (all Erasures) {
 }
 
 // covers reports whether the erasures of an unreadable list are known all the same: from the sound backups of its
-// cluster, or because the log up to one of the gaps was restored. own is the cluster that is restored.
-func (s *erasureSearch) covers(f backup.Found, own string, gaps cluster.Gaps) bool {
+// cluster, or because the log up to one of the skipped ranges was restored. own is the cluster that is restored.
+func (s *erasureSearch) covers(f backup.Found, own string, skipped cluster.SkippedRanges) bool {
 	m := f.Metadata
 	if m == nil { // only its name says how old it is, and nothing whose it is
 		return f.Name != "" && slices.ContainsFunc(s.sound, func(newer backup.Found) bool {
@@ -133,9 +133,9 @@ func (s *erasureSearch) covers(f backup.Found, own string, gaps cluster.Gaps) bo
 	}
 
 	known := listedAfter(m)
-	for _, gap := range gaps {
-		if gap.ClusterID == m.ClusterID {
-			known = max(known, gap.Last)
+	for _, lost := range skipped {
+		if lost.ClusterID == m.ClusterID {
+			known = max(known, lost.Last)
 		}
 	}
 	for _, sound := range s.sound {
@@ -225,7 +225,7 @@ func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, b *b
 		return 0, 0, err
 	}
 
-	doubts := r.unreadableLists(s, b.clusterID(), state.Gaps())
+	doubts := r.unreadableLists(s, b.clusterID(), state.SkippedRanges())
 	for _, c := range others {
 		removed, err := c.erasures.wouldRemove(ctx, state)
 		if err != nil {
@@ -249,14 +249,14 @@ func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, b *b
 }
 
 // unreadableLists says, for each list that may hide an erasure and that the request does not skip, how to go on.
-func (r *RestoreRequest) unreadableLists(s *erasureSearch, own string, gaps cluster.Gaps) []string {
+func (r *RestoreRequest) unreadableLists(s *erasureSearch, own string, skipped cluster.SkippedRanges) []string {
 	lines := map[string]string{} // one for all backups of another cluster
 	for _, f := range s.unreadable {
 		name := folderName(f.Path)
 		if f.Metadata != nil && f.Metadata.ClusterID != own {
 			name = f.Metadata.ClusterID
 		}
-		if r.skips(name) || s.covers(f, own, gaps) {
+		if r.skips(name) || s.covers(f, own, skipped) {
 			continue
 		}
 

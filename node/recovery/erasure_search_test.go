@@ -107,16 +107,16 @@ func TestEachLineOfRestoresKeepsItsErasuresAndItsIndexes(t *testing.T) {
 	last, three := restoredUntilTheEnd(t, RestoreRequest{Path: second, SkipErasures: skip})
 	last.mustHold(1, 3)
 
-	gaps := last.state.Gaps()
-	if len(gaps) != 2 || gaps[0].ClusterID != "c1" || gaps[1].ClusterID != two.ClusterID {
-		t.Fatalf("the gaps are %+v", gaps)
+	skipped := last.state.SkippedRanges()
+	if len(skipped) != 2 || skipped[0].ClusterID != "c1" || skipped[1].ClusterID != two.ClusterID {
+		t.Fatalf("the skipped ranges are %+v", skipped)
 	}
 	for name, lost := range map[string]uint64{"the origin": origin.state.AppliedIndex(), "staging": staging.state.AppliedIndex(), "production": production.state.AppliedIndex()} {
-		if gaps.Check(lost) == nil {
-			t.Errorf("the last index of %s, %d, is in none of the gaps %+v", name, lost, gaps)
+		if skipped.Check(lost) == nil {
+			t.Errorf("the last index of %s, %d, is in none of the skipped ranges %+v", name, lost, skipped)
 		}
 	}
-	if err := gaps.Check(two.Point, two.Continues, three.Point, three.Continues); err != nil {
+	if err := skipped.Check(two.Point, two.Continues, three.Point, three.Continues); err != nil {
 		t.Errorf("an index that was kept: %v", err)
 	}
 }

@@ -146,7 +146,7 @@ func (s *keySearch) inFormerNode(cfg Config, n formerNode, clusterID string) (ke
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
 
-	descends := slices.ContainsFunc(state.Gaps(), func(gap cluster.Gap) bool { return gap.ClusterID == clusterID })
+	descends := slices.ContainsFunc(state.SkippedRanges(), func(skipped cluster.SkippedRange) bool { return skipped.ClusterID == clusterID })
 	if n.clusterID() != clusterID && !descends {
 		return keys, nil
 	}

@@ -43,7 +43,7 @@ type Report struct {
 
 	lost    string // why the log cannot be used
 	reached uint64 // the last entry that it is known to have had
-	skipped bool   // an interrupted recovery has made its gap, but not the snapshot after it
+	skipped bool   // an interrupted recovery has skipped its indexes, but not made the snapshot after that
 }
 
 // OtherLog is how far the log of another member reached when this node last heard of it.
@@ -133,9 +133,9 @@ func (r *Report) inspect(data *stoppedNode) error {
 	if len(snapshots) > 0 {
 		snapshot = snapshots[0].Index
 	}
-	if gaps := data.state.Gaps(); len(gaps) > 0 {
-		gap := gaps[len(gaps)-1]
-		r.skipped = gap.Start == at.Index && gap.Last == snapshot
+	if skipped := data.state.SkippedRanges(); len(skipped) > 0 {
+		last := skipped[len(skipped)-1]
+		r.skipped = last.Start == at.Index && last.Last == snapshot
 	}
 	if r.skipped {
 		snapshot = at.Index
@@ -223,7 +223,7 @@ func (r *Report) makeNew(data *stoppedNode) error {
 	return identity.SetStateOwner(data.DataDir, member) // a lost log's was another one
 }
 
-// skipIndexes makes the gap after the state, which has all that is kept of the log. The identity still names the old
+// skipIndexes skips a range after the state, which has all that is kept of the log. The identity still names the old
 // cluster, even if an interrupted recovery has renamed the state.
 func (r *Report) skipIndexes(data *stoppedNode) error {
 	known := []uint64{r.reached}

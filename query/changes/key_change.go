@@ -56,7 +56,7 @@ func PlanRevocation(r query.Reader, req v1.RevokeRequest) (*KeyChange, error) {
 		} else if after.Index > r.Index() {
 			err = invalidKeyChange("after", fmt.Sprintf("the log ends at index %d", r.Index()), "leave it out to revoke the key from now on")
 		} else {
-			err = r.View.Gaps().Check(after.Index)
+			err = r.View.SkippedRanges().Check(after.Index)
 		}
 	}
 	if err != nil {

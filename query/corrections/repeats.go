@@ -8,7 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/query/counts"
+	"github.com/stemedb/stemedb/query/writecheck"
 )
 
 // A claim's hash is its identity. So a correction that goes back to an earlier value can be a claim that is stored and
@@ -138,6 +138,6 @@ func (p *planner) isStale(claim *assertion.Assertion) (bool, error) {
 		}
 	}
 
-	why, err := counts.Foresee(p.Reader, &stored.Assertion, without)
+	why, err := writecheck.Foresee(p.Reader, &stored.Assertion, without)
 	return why != nil && why.WinsAt > 0 && why.WinsAt <= claim.Timestamp, err
 }

@@ -165,7 +165,7 @@ func WithMatches(r query.Reader, p SearchRequest, answer func(*Matches) error) (
 	out := &v1.SearchResponse{Hits: []v1.SearchHit{}, Unmatched: result.Unmatched, Warnings: p.warnings, Index: r.Index(), SearchIndex: snapshot.Index()}
 	warn := func(format string, args ...any) { out.Warnings = append(out.Warnings, fmt.Sprintf(format, args...)) }
 	if out.SearchIndex < out.Index && p.Consistency.Level != cluster.Local {
-		warn("the search index is %d log entries behind, so the newest claims may be missing", r.View.Gaps().Entries(out.SearchIndex, out.Index))
+		warn("the search index is %d log entries behind, so the newest claims may be missing", r.View.SkippedRanges().Entries(out.SearchIndex, out.Index))
 	}
 	if p.embedded && result.Unembedded > 0 {
 		warn("questions that wait for their embedding are found by words only: %d", result.Unembedded)

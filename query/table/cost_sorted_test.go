@@ -9,7 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/incomplete"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"
@@ -97,7 +97,7 @@ func TestATableIsMarkedIfATruncatedAnswerSelectsOrSortsIt(t *testing.T) {
 		req.Show, req.Where, req.Sort = []string{"feature 0"}, c.where, c.sort
 
 		end := tabletest.Read(f.Fixture, f.tables, req).TableEnd
-		if slices.Contains(gaps.Own(end), gaps.TruncatedCells) != c.marked {
+		if slices.Contains(incomplete.Own(end), incomplete.TruncatedCells) != c.marked {
 			t.Errorf("%s: the notes are %q", name, end.Notes)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // A reply changes only the claims of the agent's key. Those of other keys that it would have changed are listed, so that
-// the client can ask whether one of the keys is its own agent's (counts.FindLostKey) before it stores anything.
+// the client can ask whether one of the keys is its own agent's (writecheck.FindLostKey) before it stores anything.
 
 // noteOutdatedBy lists the claims of other keys that an item, which is said in c, would withdraw or join.
 func (x *extraction) noteOutdatedBy(h *history, item prose.Item, c *datedClaim) {

@@ -33,8 +33,8 @@ type Config struct {
 	// DigestAt returns this node's own digest at a log index, if it is still
 	// remembered.
 	DigestAt func(uint64) (assertion.Hash, bool)
-	// Gaps returns the log indexes that count as no entries; nil means that there are none.
-	Gaps func() cluster.Gaps
+	// SkippedRanges returns the log indexes that count as no entries; nil means that there are none.
+	SkippedRanges func() cluster.SkippedRanges
 	// Now is the clock; nil is time.Now.
 	Now func() time.Time
 	// Interval is how often nodes report.
@@ -100,8 +100,8 @@ func New(c Config) (*Tracker, error) {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	if c.Gaps == nil {
-		c.Gaps = func() cluster.Gaps { return nil }
+	if c.SkippedRanges == nil {
+		c.SkippedRanges = func() cluster.SkippedRanges { return nil }
 	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()
@@ -262,7 +262,7 @@ func (t *Tracker) refresh(now time.Time) {
 
 func (t *Tracker) lag(p *peer) uint64 {
 	if t.commit > p.report.Index {
-		return t.config.Gaps().Entries(p.report.Index, t.commit)
+		return t.config.SkippedRanges().Entries(p.report.Index, t.commit)
 	}
 	return 0
 }

@@ -56,7 +56,7 @@ func readTable(w io.Writer, got *v1.AuditResponse) {
 		who, match, request := "agent "+read.AgentID.Short(), "read", presentation.Request(read)
 		switch {
 		case read.Gap != nil:
-			who, match, request = "-", "gap", presentation.Gap(read.Gap, shell.Moment)
+			who, match, request = "-", "gap", presentation.AuditGap(read.Gap, shell.Moment)
 		case read.KeyName != "":
 			who = "key " + read.KeyID + " (" + shell.Shorten(read.KeyName, shell.CellWidth) + ")"
 		case read.KeyID != "":

@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/importer/rows"
-	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/incomplete"
 	"github.com/stemedb/stemedb/internal/text/sheet"
 )
 
@@ -44,7 +44,7 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 
 		switch {
 		case got.Incomplete && !shell.AcceptsLoss(cmd):
-			return &gaps.Loss{Detail: "the file would lack changes, because claims from before its start were erased, more has changed than a diff can compare, " +
+			return &incomplete.Loss{Detail: "the file would lack changes, because claims from before its start were erased, more has changed than a diff can compare, " +
 				"or the history at its end has expired",
 				Instead: "read the whole table again, narrow it with --subject and --predicate, give a later --to"}
 		case got.Expired:

@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/internal/files/atomicfile"
-	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/incomplete"
 	"github.com/stemedb/stemedb/internal/text/sheet"
 )
 
@@ -79,22 +79,22 @@ type RowOutput struct {
 	columns []v1.TableColumn
 	Row     func(cells ...any) error
 	cmd     *cobra.Command
-	gaps    []gaps.Gap
+	reasons []incomplete.Reason
 }
 
 // From takes a response, or a part of one, that rows are made of. What it lacks is an error, or a warning if the
 // command accepts the loss.
 func (o *RowOutput) From(response any) error {
-	for _, gap := range gaps.All(response) {
-		if !slices.Contains(o.gaps, gap) {
-			o.gaps = append(o.gaps, gap)
+	for _, reason := range incomplete.All(response) {
+		if !slices.Contains(o.reasons, reason) {
+			o.reasons = append(o.reasons, reason)
 		}
 	}
 
 	if shell.AcceptsLoss(o.cmd) {
 		return nil
 	}
-	return gaps.Refuse(o.gaps)
+	return incomplete.Refuse(o.reasons)
 }
 
 // Write writes the rows that fill makes, and says how many they were and whether cells were changed.
@@ -160,6 +160,6 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 		shell.Say(stderr, "Wrote %s.", table.Count(rows, "row"))
 	}
 	PrintNotes(cmd.ErrOrStderr(), sheet.Notes(out))
-	shell.GapWarner(cmd).Warn(to.gaps...)
+	shell.IncompleteWarner(cmd).Warn(to.reasons...)
 	return nil
 }

@@ -107,7 +107,7 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 		if err != nil {
 			return err
 		}
-		return shell.RefuseGaps(cmd, end)
+		return shell.RefuseIncomplete(cmd, end)
 	})
 	if err != nil {
 		return err

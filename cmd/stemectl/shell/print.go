@@ -22,12 +22,12 @@ import (
 // Show prints an answer: as JSON for programs, or by table for people.
 func (a *App) Show(cmd *cobra.Command, answer any, table func(w io.Writer)) error {
 	if a.isSheet() {
-		if err := RefuseGaps(cmd, answer); err != nil {
+		if err := RefuseIncomplete(cmd, answer); err != nil {
 			return err
 		}
 	}
 
-	defer a.warnOfGaps(cmd, answer)
+	defer a.warnIfIncomplete(cmd, answer)
 
 	out := cmd.OutOrStdout()
 	switch {

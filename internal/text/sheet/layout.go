@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/incomplete"
 )
 
 // Layout spreads the cells of a resolved table over the columns of a file.
@@ -68,17 +68,17 @@ func (l *Layout) Header() []v1.TableColumn {
 	return header
 }
 
-// Check returns a *gaps.Loss if a format would lack a value of a row.
+// Check returns an *incomplete.Loss if a format would lack a value of a row.
 func (l *Layout) Check(r *v1.TableRow, f Format) error {
 	for _, c := range l.Columns {
 		cell := r.Cells[c.Predicate]
 		if horizon := cell.HistoryExpired; horizon != nil {
 			from := time.Unix(int64(max(horizon.AsOf, horizon.KnownAt)), 0).UTC().Format(time.RFC3339)
-			return &gaps.Loss{Detail: fmt.Sprintf("the history of %.80q of %.80q at that time has expired", c.Predicate, r.Subject),
+			return &incomplete.Loss{Detail: fmt.Sprintf("the history of %.80q of %.80q at that time has expired", c.Predicate, r.Subject),
 				Instead: "ask about a later time, such as " + from, Expired: true}
 		}
 		if cell.Typed != nil && cell.Typed.Misfit && !f.keepsMisfits() {
-			return &gaps.Loss{Detail: fmt.Sprintf("%.80q of %.80q does not fit the type %s of the column %.80q", textOf(cell.Value), r.Subject, c.Type, c.Predicate),
+			return &incomplete.Loss{Detail: fmt.Sprintf("%.80q of %.80q does not fit the type %s of the column %.80q", textOf(cell.Value), r.Subject, c.Type, c.Predicate),
 				Instead: "write CSV or xlsx, which keep it, correct the value or the schema"}
 		}
 	}

@@ -114,7 +114,7 @@ func budgets() []Budget {
 		{"400 watches, for an edition of other subjects", KeysRead, 21},
 		{"a watch, for a batch with a claim for each of 400", KeysRead, 3},
 
-		// query/counts: whether a write counts, after any number of updates.
+		// query/writecheck: whether a write counts, after any number of updates.
 		{"counts, a new question", KeysRead, 0},
 		{"counts, a restated value", KeysRead, 0},
 		{"counts, a new question from a writer", KeysRead, 0},
