@@ -46,10 +46,10 @@ func budgets() []Budget {
 		{"all 100 entries of a full audit log", KeysRead, 100},
 
 		// assertion: one claim with a text of 256 bytes and one signer.
-		{"read a claim from JSON", Allocations, 37},
-		{"read a claim from JSON", Bytes, 1764},
-		{"check a claim", Allocations, 24},
-		{"check a claim", Bytes, 740},
+		{"read a claim from JSON", Allocations, 14},
+		{"read a claim from JSON", Bytes, 1092},
+		{"check a claim", Allocations, 1},
+		{"check a claim", Bytes, 67},
 		{"hash a claim", Allocations, 0},
 		{"hash a claim", Bytes, 0},
 		{"verify a claim", Allocations, 4},
@@ -114,7 +114,7 @@ func budgets() []Budget {
 		{"400 watches, for an edition of other subjects", KeysRead, 21},
 		{"a watch, for a batch with a claim for each of 400", KeysRead, 3},
 
-		// query/counts: whether a write counts, after any number of updates.
+		// query/writecheck: whether a write counts, after any number of updates.
 		{"counts, a new question", KeysRead, 0},
 		{"counts, a restated value", KeysRead, 0},
 		{"counts, a new question from a writer", KeysRead, 0},
