@@ -13,7 +13,7 @@ import (
 )
 
 // maxImpactClaims bounds the claims of a source that its impact is counted
-// over.
+// over. If it has more, those that were retracted or replaced are left out.
 const maxImpactClaims = 10_000
 
 // ImpactRequest asks what rests on a source.
@@ -24,6 +24,8 @@ type ImpactRequest struct {
 	Offset, Limit int
 	// TimeLimit is how long questions are compared; 0 is no limit.
 	TimeLimit time.Duration
+	// MaxClaims, unless it is 0, takes the place of maxImpactClaims.
+	MaxClaims int
 }
 
 // Impact counts what rests on a source and resolves each question that it
@@ -39,11 +41,18 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 	}
 	source.Content = ""
 	out := &v1.ImpactResponse{Source: *source, Questions: []v1.QuestionImpact{}, Index: r.Index()}
-	claims, truncated, err := r.ClaimsInScope(query.OnSource(h), maxImpactClaims)
+	most := cmp.Or(req.MaxClaims, maxImpactClaims)
+	claims, truncated, err := r.ClaimsInScope(query.OnSource(h), most)
+	out.Truncated = truncated
+	if truncated && err == nil { // claims that were retracted or replaced must not take the room of those that count
+		current := query.OnSource(h)
+		current.Superseded = false
+		claims, out.Truncated, err = r.ClaimsInScope(current, most)
+	}
 	if err != nil {
 		return nil, err
 	}
-	out.Claims, out.Truncated = len(claims), truncated
+	out.Claims = len(claims)
 	agents := map[assertion.AgentID]bool{}
 	var premises []assertion.Hash
 	scopes := query.Scopes{}

@@ -49,3 +49,20 @@ func TestImpactCountsAllQuestionsAndListsTheChangedOnesFirst(t *testing.T) {
 		t.Errorf("the second page is %s", querytest.AsJSON(got))
 	}
 }
+
+func TestRetractedClaimsTakeNoRoomInAnImpact(t *testing.T) {
+	f := querytest.Empty(t)
+	gone := querytest.Rent("cellar", 100, "list", now-10)
+	f.Write(querytest.Rent("loft", 700, "list", now-100), querytest.Rent("barn", 300, "list", now-100), gone)
+	step := querytest.Edition("list", now-5, func(e *assertion.ImportStep) {
+		e.Action, e.Hashes = assertion.ImportGone, []assertion.Hash{gone.ContentHash()}
+	})
+	f.Write(step, querytest.Edition("list", now-5, func(e *assertion.ImportStep) { e.Hashes = []assertion.Hash{step.Hash()} }))
+
+	for most, want := range map[int]string{3: "3 claims, 2 changed, false", 2: "2 claims, 2 changed, false", 1: "1 claims, 1 changed, true"} {
+		got := querytest.Run(f, records.Impact, records.ImpactRequest{Source: gone.SourceHash, Lens: f.Lens("skeptic"), Limit: 10, MaxClaims: most})
+		if text := fmt.Sprintf("%d claims, %d changed, %t", got.Claims, got.Changed, got.Truncated); text != want {
+			t.Errorf("with room for %d: %s, want %s", most, text, want)
+		}
+	}
+}
