@@ -29,11 +29,11 @@ type ChangedAnswers struct {
 	Since uint64 `json:"since"`
 }
 
-// ListChangedAnswers lists some of the answers that an import has changed, and counts those on one page of its diff.
-// It asks for another page only if the node has ended one early, before there were enough answers to list.
-func ListChangedAnswers(ctx context.Context, node *client.Client, id assertion.Hash, listed, counted int) (*ChangedAnswers, error) {
+// ListChangedAnswers lists some of the answers that an import has changed, and counts each once. It reads the pages of
+// its diff until enough, which is given the numbers of changed and of compared questions, returns true.
+func ListChangedAnswers(ctx context.Context, node *client.Client, id assertion.Hash, listed, perPage int, enough func(changed, compared int) bool) (*ChangedAnswers, error) {
 	out := &ChangedAnswers{First: []v1.QuestionDiff{}, Import: id}
-	q := client.Query{OnlyChanged: true, Limit: counted}
+	q := client.Query{OnlyChanged: true, Limit: perPage}
 	seen := map[assertion.Question]bool{}
 	compared := 0
 	for {
@@ -55,16 +55,21 @@ func ListChangedAnswers(ctx context.Context, node *client.Client, id assertion.H
 		if q.Cursor == "" {
 			return out, nil
 		}
-		if len(out.First) == listed || compared >= maxCompared {
+		if enough(out.Count, compared) {
 			out.AtLeast = true
 			return out, nil
 		}
 	}
 }
 
+// enoughToList asks for another page only if the node has ended one early, before there were enough answers to list.
+func enoughToList(listed int) func(changed, compared int) bool {
+	return func(changed, compared int) bool { return changed >= listed || compared >= maxCompared }
+}
+
 // ChangedAnswers lists the answers that a transaction has changed, once it is published. A write-only API key gets none.
 func (t *Transaction) ChangedAnswers(ctx context.Context) (*ChangedAnswers, error) {
-	answers, err := ListChangedAnswers(ctx, t.node, t.ID, compare.ListedChanges, countedAnswers)
+	answers, err := ListChangedAnswers(ctx, t.node, t.ID, compare.ListedChanges, countedAnswers, enoughToList(compare.ListedChanges))
 	if errors.Is(err, client.Code(v1.CodeForbidden)) {
 		return nil, nil //nolint:nilnil // there is nothing to list
 	}

@@ -405,7 +405,7 @@ func TestChangedAnswersAreCountedOnOnePageUnlessItHasTooFew(t *testing.T) {
 		{[]v1.DiffResponse{page("1", true, "a"), page("", false)}, 9, "1 true a 77"},
 	} {
 		n.diffs = tc.pages
-		got, listed := must(ListChangedAnswers(t.Context(), n.client, assertion.Hash{1}, 2, tc.counted)), ""
+		got, listed := must(ListChangedAnswers(t.Context(), n.client, assertion.Hash{1}, 2, tc.counted, enoughToList(2))), ""
 		for _, d := range got.First {
 			listed += d.Subject
 		}

@@ -8,6 +8,9 @@ import (
 	"github.com/stemedb/stemedb/importer/table"
 )
 
+// skippedBecause begins the note on a row that a condition leaves out.
+const skippedBecause = "is skipped, because "
+
 // fieldTable applies the fields and conditions of a mapping to the rows of one table.
 type fieldTable struct {
 	mapper *Mapper
@@ -85,7 +88,7 @@ func (t *fieldTable) prepare(row *table.Row) (keep bool) {
 	for i, c := range m.Skip {
 		if t.meets(*row, i, c) {
 			verb := map[bool]string{true: "matches", false: "does not match"}[c.If != ""]
-			t.table.Note(row.Line, fmt.Sprintf("is skipped, because %s %s %s", table.Name(c.Column), verb, table.Quote(c.If+c.Unless)))
+			t.table.Note(row.Line, fmt.Sprintf(skippedBecause+"%s %s %s", table.Name(c.Column), verb, table.Quote(c.If+c.Unless)))
 			return false
 		}
 	}

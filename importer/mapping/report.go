@@ -105,6 +105,11 @@ func (p *Plan) Losses() (lines []string) {
 	return append(lines, p.Warnings...)
 }
 
+// SkippedRows says which rows each of the mapping's conditions leaves out. The plan must have been read.
+func (p *Plan) SkippedRows() []string {
+	return slices.DeleteFunc(p.table.Notes(), func(note string) bool { return !strings.Contains(note, skippedBecause) })
+}
+
 // guesses returns Plan.Guesses.
 func (p *Plan) guesses() (lines []string) {
 	for _, c := range p.columns.inOrder {

@@ -128,7 +128,12 @@ func (s *Settings) fit(ctx context.Context, file *table.File, m mapping.Mapping)
 	if len(p.Mapping.ValueColumns) == 0 {
 		needed = append(needed, p.Dropped...)
 	}
-	lacking := slices.DeleteFunc(needed, func(name string) bool { return p.finds(t, name) })
+	var lacking []string
+	for _, name := range needed {
+		if !p.finds(t, name) && !slices.Contains(lacking, name) {
+			lacking = append(lacking, name)
+		}
+	}
 	if len(lacking) > 0 {
 		return nil, fmt.Errorf("%w, because it lacks %s; its columns are %s", ErrOtherTable, table.List(lacking), table.List(t.Columns))
 	}
