@@ -18,6 +18,8 @@
 //   - What a terminal shows too follows the rules of package presentation.
 //   - A form carries the log index that its page has shown, and stores nothing if what it is about has changed since.
 //     Sent again, to any node, it stores nothing and reports success (form.go).
+//   - The import form holds its state in one field. A choice stays until the visitor changes it (import_state.go).
+//   - A rule's preview counts every answer that would read differently, and is stale once its rows differ (rule_offers.go).
 //   - Stored text reaches a page only through html/template, after clip or visible, and
 //     inside an element that isolates its direction.
 //   - There is no inline script or style. Pictures are SVG, placed by attributes.

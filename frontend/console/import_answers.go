@@ -15,13 +15,13 @@ import (
 	"github.com/stemedb/stemedb/importer/table"
 )
 
-// An ambiguous file gets a box for each way on. They are all named "answer", and each has a key of a mapping as its value.
-// A box that is ticked stays in the form.
+// An ambiguous file gets a box for each way on. They are all named "answer", and a box that is ticked stays in the form.
+// Its value is a key of a mapping. The importer then no longer asks, so the label and the question follow, after tabs.
 
 // maxAnswers bounds the boxes that one form may have ticked.
 const maxAnswers = 50
 
-var keepAbsentSources = table.Way{Effect: "let the sources that the file lacks keep their claims", Key: "keep_absent_sources: true"}
+var keepAbsentSources = table.Way{Effect: "let the sources keep their claims", Key: "keep_absent_sources: true"}
 
 // importAnswer has the keys that a table.Way can have.
 type importAnswer struct {
@@ -32,6 +32,8 @@ type importAnswer struct {
 	RowsAsList    bool                             `yaml:"rows_as_list"`
 	Skip          []mapping.Condition              `yaml:"skip"`
 	Columns       map[string]mapping.ColumnOptions `yaml:"columns"`
+	// Names has the predicates of columns that are stored under another spelling than their own.
+	Names map[string]string `yaml:"names"`
 }
 
 // importChoices are the keys of a mapping that have no control of their own.
@@ -51,61 +53,90 @@ func (c *importChoices) applyTo(m *mapping.Mapping) {
 
 // withAnswers returns a mapping with the keys of the boxes that are ticked.
 func (f *importForm) withAnswers(m mapping.Mapping) (mapping.Mapping, error) {
-	keys := f.Values["answer"]
-	if len(keys) > maxAnswers || len(strings.Join(keys, "")) > maxRecipeBytes {
+	ticked, size := f.ticked(), 0
+	for _, box := range ticked {
+		size += len(box.Key)
+	}
+	if len(f.Values["answer"]) > maxAnswers || size > maxRecipeBytes {
 		return m, errors.New("the file needs too many choices for this page: use stemectl import")
 	}
 
-	columns := map[string]mapping.ColumnOptions{}
+	columns, fields := map[string]mapping.ColumnOptions{}, map[string]mapping.Field{}
 	maps.Copy(columns, m.Columns)
-	m.Columns = columns
-	for _, key := range keys {
-		var answer importAnswer
-		if err := yaml.Unmarshal([]byte(key), &answer); err != nil {
-			return m, fmt.Errorf("the choice %s cannot be read: %w", table.Quote(key), err)
-		}
+	maps.Copy(fields, m.Fields)
+	m.Columns, m.Fields = columns, fields
 
-		answer.applyTo(&m)
-		m.File.Sheet = cmp.Or(answer.Sheet, m.File.Sheet)
-		m.File.HeaderRow, m.File.LastRow = cmp.Or(answer.HeaderRow, m.File.HeaderRow), cmp.Or(answer.LastRow, m.File.LastRow)
-		m.RowsAsList = m.RowsAsList || answer.RowsAsList
-		m.Skip = mapping.AddConditions(m.Skip, answer.Skip...)
-		for name, chosen := range answer.Columns {
-			o := columns[name]
-			o.ObjectType, o.DecimalMark = cmp.Or(chosen.ObjectType, o.ObjectType), cmp.Or(chosen.DecimalMark, o.DecimalMark)
-			o.Ordered, o.ShortYears = cmp.Or(chosen.Ordered, o.Ordered), cmp.Or(chosen.ShortYears, o.ShortYears)
-			columns[name] = o
-			m.File.Remembered.DecimalMarks = m.File.Remembered.DecimalMarks && chosen.DecimalMark == ""
+	for _, box := range ticked {
+		var answer importAnswer
+		decoder := yaml.NewDecoder(strings.NewReader(box.Key))
+		decoder.KnownFields(true)
+		if err := decoder.Decode(&answer); err != nil {
+			return m, fmt.Errorf("the choice %s cannot be made on this page: untick it, or use stemectl import (%w)", table.Quote(box.Key), err)
 		}
+		answer.applyTo(&m)
 	}
 	return m, nil
+}
+
+func (a *importAnswer) applyTo(m *mapping.Mapping) {
+	a.importChoices.applyTo(m)
+	if a.Sheet != "" {
+		m.File.Sheet, m.File.Remembered.Sheet = a.Sheet, false
+	}
+	m.File.HeaderRow, m.File.LastRow = cmp.Or(a.HeaderRow, m.File.HeaderRow), cmp.Or(a.LastRow, m.File.LastRow)
+	m.RowsAsList = m.RowsAsList || a.RowsAsList
+	m.Skip = mapping.AddConditions(m.Skip, a.Skip...)
+
+	for name, chosen := range a.Columns {
+		if len(m.ValueColumns) > 0 && !slices.Contains(m.ValueColumns, name) { // the column has been skipped since
+			continue
+		}
+
+		o := m.Columns[name]
+		o.ObjectType, o.DecimalMark = cmp.Or(chosen.ObjectType, o.ObjectType), cmp.Or(chosen.DecimalMark, o.DecimalMark)
+		o.Ordered, o.ShortYears = cmp.Or(chosen.Ordered, o.Ordered), cmp.Or(chosen.ShortYears, o.ShortYears)
+		m.Columns[name] = o
+		m.File.Remembered.DecimalMarks = m.File.Remembered.DecimalMarks && chosen.DecimalMark == ""
+	}
+	for _, column := range slices.Sorted(maps.Keys(a.Names)) {
+		renameColumn(m, column, a.Names[column])
+	}
 }
 
 // answerBox is the box for a way on.
 type answerBox struct {
 	table.Way
-	Ticked bool
+	// Question is what the importer has asked.
+	Question string
+	Ticked   bool
 }
 
 // ID lets the script recognise the box in the next preview.
-func (b answerBox) ID() string { return fmt.Sprintf("answer-%x", b.Key) }
+func (b answerBox) ID() string { return "answer-" + digest(b.Key) }
+
+// Value is what the browser sends for the box.
+func (b answerBox) Value() string { return b.Key + "\t" + b.Effect + "\t" + b.Question }
+
+func (f *importForm) ticked() (boxes []answerBox) {
+	for _, value := range first(maxAnswers, f.Values["answer"]) {
+		key, rest, _ := strings.Cut(value, "\t")
+		effect, question, _ := strings.Cut(rest, "\t")
+		boxes = append(boxes, answerBox{table.Way{Key: key, Effect: effect}, question, true})
+	}
+	return boxes
+}
 
 // Answers are the boxes that are ticked, and then those for what is still in doubt.
-func (view importView) Answers() (boxes []answerBox) {
-	ticked := first(maxAnswers, view.Form.Values["answer"])
-	for _, key := range ticked {
-		box := answerBox{table.Way{Key: key}, true}
-		box.Effect = view.Form.Get(box.ID()) // the importer no longer asks, so the form has kept the words
-		boxes = append(boxes, box)
+func (view importView) Answers() []answerBox {
+	const questionLength = 200
+	boxes, ways := view.Form.ticked(), view.Ways
+	if view.Edition != nil && slices.Contains(view.Edition.Needs, compare.Prune) {
+		ways = append(slices.Clip(ways), keepAbsentSources)
 	}
 
-	ways := view.Ways
-	if view.Edition != nil && slices.Contains(view.Edition.Needs, compare.Prune) {
-		ways = []table.Way{keepAbsentSources}
-	}
 	for _, way := range ways {
-		if !slices.Contains(ticked, way.Key) {
-			boxes = append(boxes, answerBox{Way: way})
+		if !slices.ContainsFunc(boxes, func(b answerBox) bool { return b.Key == way.Key }) {
+			boxes = append(boxes, answerBox{Way: way, Question: clip(questionLength, view.Problem)})
 		}
 	}
 	return boxes

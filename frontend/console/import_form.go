@@ -3,7 +3,7 @@ package console
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -26,7 +26,13 @@ import (
 // importForm is the fields of the import page. They are named like the keys of a
 // mapping file; those of one column are type:NAME, decimal:NAME and missing:NAME.
 type importForm struct {
+	// Values are the visitor's choices, and what is proposed for the other controls.
 	url.Values
+	// chosen are those choices, and before the Values of the last preview (import_state.go).
+	chosen, before url.Values
+	// proposes is false if the request imports what a preview has shown.
+	proposes, isPreview bool
+
 	// Columns are those of the file and the computed ones, and Unlisted counts the file's others.
 	Columns  []string
 	Unlisted int
@@ -88,6 +94,9 @@ func (f *importForm) Input(name, label, blank string) importField {
 
 // Select is a choice among options.
 func (f *importForm) Select(name, label, blank string, options []string) importField {
+	if value := f.Get(name); options != nil && value != "" && !slices.Contains(options, value) { // or else the control would lose it
+		options = append(slices.Clip(options), value)
+	}
 	return importField{Name: name, Label: label, Value: f.Get(name), Blank: blank, Options: options}
 }
 
@@ -106,6 +115,9 @@ func (f *importForm) Consent(c compare.Consent) importField {
 
 // ID lets the script recognise the control in the next preview.
 func (f importField) ID() string { return fmt.Sprintf("field-%x", f.Name) }
+
+// Sent is the name under which the browser sends the control.
+func (f importField) Sent() string { return escapeName(f.Name) }
 
 // Classes are the choices for the class of all rows.
 func (*importForm) Classes() []string {
@@ -145,7 +157,7 @@ func (f *importForm) fileOptions() (table.Options, error) {
 	answered, err := f.withAnswers(mapping.Mapping{})
 	return table.Options{
 		Format: table.Format(f.Get("format")), Rows: strings.TrimSpace(f.Get("rows")),
-		Sheet: cmp.Or(f.Get("sheet"), answered.File.Sheet), Encoding: f.Get("encoding"), Separator: f.Get("separator"), Quotes: f.Get("quotes"),
+		Sheet: cmp.Or(answered.File.Sheet, f.Get("sheet")), Encoding: f.Get("encoding"), Separator: f.Get("separator"), Quotes: f.Get("quotes"),
 		Unescape: f.Get("unescape") != "", HeaderRow: cmp.Or(answered.File.HeaderRow, header), LastRow: cmp.Or(answered.File.LastRow, last),
 		ColumnNames: f.list("column_names"),
 	}, err
@@ -176,8 +188,7 @@ var fraction = regexp.MustCompile(`^-?\d+\.\d+$`)
 // LacksHeader reports whether the names of the columns look like a row of values.
 func (f *importForm) LacksHeader() bool { return slices.ContainsFunc(f.Columns, fraction.MatchString) }
 
-// adopt takes the names in a table's header. If they are new, it proposes a mapping; stored is as in
-// advice.Survey.Propose.
+// adopt takes the names in a table's header. It also proposes a mapping; stored is as in advice.Survey.Propose.
 func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(string) bool) error {
 	names, taken := make([]string, len(t.Columns)), map[string]bool{"": true}
 	for i, name := range t.Columns {
@@ -192,27 +203,36 @@ func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(stri
 	if len(f.Columns) == 0 {
 		return errors.New("the table is empty")
 	}
-	digest := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", f.Columns)))
-	if isNew := f.Get("header") != digest; isNew || len(f.Columns) > maxImportColumns {
+
+	var guess importGuess
+	header := digest(f.Columns...)
+	isNew := json.Unmarshal([]byte(f.Get(guessField)), &guess) != nil || guess.Header != header
+	if f.proposes && isNew || len(f.Columns) > maxImportColumns {
 		survey, err := advice.NewSurvey(ctx, t, names)
 		if err != nil {
 			f.Columns = nil
 			return err
 		}
+
 		f.Columns, f.Unlisted = survey.Fullest(maxImportColumns), max(len(f.Columns)-maxImportColumns, 0)
-		f.Set("header", digest)
-		if isNew {
-			proposal := survey.Propose(f.Columns, stored)
-			if f.Get("next_of") != "" && f.Get("source") != "" { // the file is of that source, whatever its columns are called
-				proposal.Source = ""
-			}
-			f.take(proposal)
+		if f.proposes && isNew {
+			guess = importGuess{header, survey.Propose(f.Columns, stored)}
+			kept, _ := json.Marshal(guess) // it has only texts
+			f.Set(guessField, string(kept))
 		}
 	}
-	for _, column := range f.Columns {
-		f.restoreQuotes(column)
+
+	if f.Get("source") != "" { // the file is of that source, whatever its columns are called
+		guess.Source = ""
 	}
+	f.take(guess.Proposal)
 	return nil
+}
+
+// importGuess is what was proposed for a header. It stays while that does, since the visitor may have agreed with it.
+type importGuess struct {
+	Header string
+	advice.Proposal
 }
 
 // formName is the name of a column in the form. Browsers rewrite line breaks in the names of fields.
@@ -220,25 +240,47 @@ func formName(column string) string {
 	return strings.Join(strings.Fields(table.CleanName(column)), " ")
 }
 
+// take proposes the uses of columns, except for a column to which the visitor has given one.
 func (f *importForm) take(p advice.Proposal) {
-	for role, column := range columnRoles(p) {
-		f.Set(role, column)
+	roles, picked := columnRoles(p), map[string]bool{}
+	for role := range roles {
+		picked[f.chosen.Get(role)] = true
+	}
+
+	for role, column := range roles {
+		if picked[column] {
+			column = ""
+		}
+		f.propose(role, column)
 	}
 	for _, column := range p.Skipped {
-		f.Set("type:"+column, skipColumn)
+		f.propose("type:"+column, skipColumn)
 	}
 }
 
-func (f *importForm) restoreQuotes(column string) {
-	for _, prefix := range []string{"type:", "decimal:", "missing:"} {
-		if sent, ok := f.Values[prefix+strings.ReplaceAll(column, `"`, "%22")]; ok {
-			f.Values[prefix+column] = sent
+// hasOwnMapping reports whether the visitor has chosen how some column is read. Naming the sources is no such choice.
+func (f *importForm) hasOwnMapping() bool {
+	roles := columnRoles(advice.Proposal{})
+	for name := range f.chosen {
+		_, isRole := roles[name]
+		isOfColumn := strings.Contains(name, ":")
+		if isRole && name != "source_column" || isOfColumn || name == "recipe" {
+			return true
 		}
 	}
+	return false
 }
 
-func (f *importForm) confidence() (float64, error) {
-	confidence, err := strconv.ParseFloat(strings.Replace(cmp.Or(f.Get("confidence"), "1"), ",", ".", 1), 64)
+// forAllRows is the value of a control such as timestamp. It is empty while a column takes that control's place.
+func (f *importForm) forAllRows(name string) string {
+	if f.Get(name+"_column") != "" {
+		return ""
+	}
+	return f.Get(name)
+}
+
+func parseConfidence(typed string) (float64, error) {
+	confidence, err := strconv.ParseFloat(strings.Replace(cmp.Or(typed, "1"), ",", ".", 1), 64)
 	if err != nil {
 		return 0, errors.New("the confidence must be a number from 0 to 1")
 	}
@@ -246,7 +288,11 @@ func (f *importForm) confidence() (float64, error) {
 }
 
 // mapping adds the computed columns to the form's, and reads what the visitor has chosen.
-func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
+func (f *importForm) mapping() (mapping.Mapping, error) {
+	file, err := f.fileOptions()
+	if err != nil {
+		return mapping.Mapping{}, err
+	}
 	recipe, err := f.recipe()
 	if err != nil {
 		return mapping.Mapping{}, err
@@ -256,17 +302,18 @@ func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
 			f.Columns = append(f.Columns, name)
 		}
 	}
-	confidence, err := f.confidence()
+	confidence, err := parseConfidence(f.forAllRows("confidence"))
 	if err != nil {
 		return mapping.Mapping{}, err
 	}
 	m := mapping.Mapping{
 		SubjectColumn: f.Get("subject_column"), PredicateColumn: f.Get("predicate_column"),
-		SourceColumn: f.Get("source_column"), Source: cmp.Or(table.CleanName(f.Get("source")), "(not named yet)"),
-		SourceClassColumn: f.Get("source_class_column"), SourceClass: cmp.Or(f.Get("source_class"), "Anecdotal"), DefaultClass: f.Get("source_class") == "",
-		ConfidenceColumn: f.Get("confidence_column"), Confidence: confidence, DefaultConfidence: f.Get("confidence") == "",
-		TimestampColumn: f.Get("timestamp_column"), Timestamp: f.Get("timestamp"),
+		SourceColumn: f.Get("source_column"), Source: cmp.Or(table.CleanName(f.forAllRows("source")), "(not named yet)"),
+		SourceClassColumn: f.Get("source_class_column"), SourceClass: cmp.Or(f.forAllRows("source_class"), "Anecdotal"), DefaultClass: f.forAllRows("source_class") == "",
+		ConfidenceColumn: f.Get("confidence_column"), Confidence: confidence, DefaultConfidence: f.forAllRows("confidence") == "",
+		TimestampColumn: f.Get("timestamp_column"), Timestamp: f.forAllRows("timestamp"),
 		ValidFromColumn: f.Get("valid_from_column"), ValidUntilColumn: f.Get("valid_until_column"),
+		ValidFrom: f.forAllRows("valid_from"), ValidUntil: f.forAllRows("valid_until"),
 		DateFormat: table.DateFormat(f.Get("date_format")), Timezone: f.Get("timezone"), RowsAsList: f.Get("rows_as_list") != "",
 		Columns: map[string]mapping.ColumnOptions{}, File: file,
 		Fields: map[string]mapping.Field{}, Skip: recipe.Skip, NullPattern: recipe.NullPattern, MaxFieldBytes: maxFieldBytes,
@@ -304,28 +351,4 @@ func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
 		m.ObjectColumn, m.ValueColumns = m.ValueColumns[0], nil
 	}
 	return f.withAnswers(m)
-}
-
-// controlsByFlag are the labels of the controls that stand for the flags of stemectl import.
-var controlsByFlag = map[string]string{
-	"--allow-removals": "Allow removals", "--allow-earlier": "Allow an earlier date", "--allow-cut-off": "Allow a short last line",
-	"--prune": "Prune", "--keep-absent-sources": "Let the sources keep their claims", "--skip": "Computed columns and rows to skip",
-	"--take-over": "Take over", "--timestamp": "Date of all rows", "--rows": "Path to the rows",
-	"--rows-as-list": "Rows as list", "--format": "Format", "--encoding": "Encoding", "--separator": "Separator", "--quotes": "Quotes",
-	"--unescape": "Unescape", "--header-row": "Header row", "--last-row": "Last row", "--column-names": "Column names",
-	"--sheet": "Sheet", "--member": "Member", "--date-format": "Date format", "--timezone": "Time zone", "--decimal-mark": "Decimal mark",
-	"--missing": "Marks for missing", "--object-type": "Type", "--valid-from-column": "Valid from column",
-	"--edition": "Replace the previous edition", "--valid-from": "Valid from", "--valid-until": "Valid until",
-}
-
-var flagPattern = regexp.MustCompile(`\B--[a-z-]+`)
-
-// Worded names the form's controls where a message of the importer names flags.
-func (*importForm) Worded(message string) string {
-	return flagPattern.ReplaceAllStringFunc(message, func(flag string) string {
-		if label, ok := controlsByFlag[flag]; ok {
-			return "“" + label + "”"
-		}
-		return flag
-	})
 }

@@ -1,8 +1,6 @@
 package console
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -21,25 +19,26 @@ import (
 // The file of a known source is read by the stored mapping itself, since the form's controls cannot express every
 // mapping. These fields of the form keep track of that:
 //
-//	next_of          the source whose page has led here
-//	known            the source whose settings the last preview has offered
-//	as_before        the box that accepts them
-//	new_mapping      the box that accepts the form's mapping for a source whose own is not stored
-//	controls_hidden  says that the last preview had no controls for the mapping
+//	next_of      the source whose page has led here
+//	known        the source whose settings the preview has found
+//	as_before    the box that accepts them
+//	new_mapping  the box that accepts the form's mapping for a source whose own is not stored
+//
+// If the box is not ticked, or the file no longer fits, the controls get as much of the stored mapping as they can.
+// So no guess imports a column that was left out.
 
 // lastMapping is how the source of an upload was last read.
 type lastMapping struct {
 	*settings.Settings
-	// Used says that the file is read in the same way.
-	Used  bool
-	Notes []string
+	// Used says that the file is read in the same way, and Unfit that it cannot be.
+	Used, Unfit bool
+	// InControls says that the form's controls have the mapping, wherever the visitor has chosen nothing.
+	InControls bool
+	Notes      []string
 }
 
 // LoadCommand is what a job's source is loaded with.
 func (l *lastMapping) LoadCommand() string { return loadCommand(l.Job) }
-
-// Needed reports whether the last file was read with a flag whose value holds only for one file.
-func (l *lastMapping) Needed(flag string) bool { return slices.Contains(l.PerFile, flag) }
 
 // ConfidenceBefore describes the confidence that the source keeps.
 func (l *lastMapping) ConfidenceBefore() string {
@@ -88,73 +87,140 @@ func (v *visit) recallNamed(form *importForm, source string) (*settings.Settings
 	return nil, nil
 }
 
-// offer ticks the box for a source that the last preview did not know, and reports whether it has. It is for
-// previews only, since an import must do what the visitor has seen.
-func (f *importForm) offer(known *settings.Settings) bool {
-	if known == nil || known.Source == f.Get("known") {
-		return false
+// followLastMapping returns the mapping for the file of a source whose last one is stored.
+func (v *visit) followLastMapping(file *table.File, form *importForm) (none mapping.Mapping, _ error) {
+	last := form.Last
+	if form.isPreview && !form.hasOwnMapping() {
+		form.propose("as_before", "on")
 	}
-	f.Set("known", known.Source)
-	f.Set("as_before", "on")
-	return true
+	last.Used = form.Get("as_before") != ""
+
+	m, err := form.withOverrides(last.Proposed())
+	if err != nil && last.Used {
+		return none, err
+	}
+
+	fitted, unfit := last.Fit(v.ctx, file, m)
+	if unfit == nil {
+		m = fitted.Mapping
+	}
+	_, asks := errors.AsType[*table.Ambiguity](unfit) // the answer completes the stored mapping
+	fits := unfit == nil || asks
+
+	wasEdition := form.before.Get("known") == last.Source && form.before.Get("edition") != ""
+	if form.isPreview && (fits && last.Editions || wasEdition) {
+		form.propose("edition", "on")
+	}
+
+	if last.Used && (fits || !form.isPreview) {
+		form.fillFileOptions(&m)
+		form.Set("source_column", m.SourceColumn)
+		if unfit == nil {
+			last.Notes = append(fitted.Notes(), form.perFileNotes()...)
+		}
+		return m, unfit
+	}
+
+	if fits {
+		unfit = nil
+	}
+	if err := v.fillControls(file, form, m, unfit); err != nil {
+		return none, err
+	}
+	return form.mapping()
 }
 
-// lastMapping returns the stored mapping for a file, if the visitor accepts it and it fits. It sets f.Last.
-func (f *importForm) lastMapping(ctx context.Context, known *settings.Settings, file *table.File) (*mapping.Mapping, error) {
-	if known == nil {
-		return nil, nil
+// fillControls gives the form's controls what a file has of the stored mapping m. unfit is nil if it has all that is needed.
+func (v *visit) fillControls(file *table.File, form *importForm, m mapping.Mapping, unfit error) error {
+	last := form.Last
+	isOtherTable := errors.Is(unfit, settings.ErrOtherTable)
+	if t, err := m.OpenLeniently(v.ctx, file); unfit == nil || err == nil && hasValuesOf(t, last.Mapping) {
+		form.fillFileOptions(&m)
 	}
-	f.Last = &lastMapping{Settings: known}
-	if known.Mapping == nil || f.Get("as_before") == "" {
-		return nil, nil
+
+	t, err := v.openUpload(file, form)
+	if err != nil && !isOtherTable { // the mapping may fit once the file can be read
+		return err
 	}
-	m, err := f.withOverrides(known.Proposed())
-	if err != nil {
-		return nil, err
+
+	last.Used, last.Unfit = false, unfit != nil
+	form.Del("as_before")
+	if err != nil || !form.isPreview {
+		return err
 	}
-	fitted, err := known.Fit(ctx, file, m)
-	if _, asks := errors.AsType[*table.Ambiguity](err); asks { // the answer completes the stored mapping
-		f.Last.Used = true
-		f.Set("source_column", m.SourceColumn)
-		return nil, err
+
+	last.InControls = unfit == nil || hasValuesOf(t, last.Mapping)
+	citesSameSources := isOtherTable && !last.InControls && form.Get("source_column") != "" // as many tables do
+	if unfit != nil && !citesSameSources {
+		last.Notes = []string{unfit.Error()}
 	}
-	if err != nil {
-		f.Del("as_before")
-		if !errors.Is(err, settings.ErrOtherTable) || f.Get("source_column") == "" { // tables with a column of sources often cite the same ones
-			f.Last.Notes = []string{err.Error()}
+	if !last.InControls {
+		form.skipLeftOut()
+		return nil
+	}
+	return form.fillColumns(last.Proposed(), t)
+}
+
+// hasValuesOf reports whether a table has any of the columns that give a mapping its values.
+func hasValuesOf(t *table.Table, m *mapping.Mapping) bool {
+	return slices.ContainsFunc(append(slices.Clip(m.ValueColumns), m.ObjectColumn), func(name string) bool {
+		_, err := t.Index(name)
+		return name != "" && err == nil
+	})
+}
+
+func hasName(names []string, name string) bool {
+	return slices.ContainsFunc(names, func(other string) bool { return table.SameName(other, name) })
+}
+
+// skipLeftOut skips the columns of another table that the source's last file had too, and that were left out then.
+func (f *importForm) skipLeftOut() {
+	used := f.Last.Mapping.FileColumns()
+	for _, column := range f.Columns {
+		if hasName(f.Last.Columns, column) && !hasName(used, column) {
+			f.propose("type:"+column, skipColumn)
 		}
-		return nil, ctx.Err()
 	}
-	f.Last.Used, f.Last.Notes = true, fitted.Notes()
-	for _, flag := range known.PerFile {
+}
+
+// perFileNotes names the controls that the last file needed, and that are empty.
+func (f *importForm) perFileNotes() (notes []string) {
+	for _, flag := range f.Last.PerFile {
 		if f.Get(strings.ReplaceAll(flag, "-", "_")) == "" {
-			f.Last.Notes = append(f.Last.Notes, "the last file was read with --"+flag+", which this one may need too")
+			notes = append(notes, "the last file was read with --"+flag+", which this one may need too")
 		}
 	}
-	f.Set("source_column", m.SourceColumn)
-	return &fitted.Mapping, nil
+	return notes
 }
 
-// withOverrides applies the few controls that are shown beside a stored mapping.
+// withOverrides applies the controls that are shown beside a stored mapping.
 func (f *importForm) withOverrides(m mapping.Mapping) (mapping.Mapping, error) {
+	if len(m.Fields) > maxFields {
+		return m, errors.New("the stored mapping has too many computed columns for this page: use stemectl import")
+	}
+
 	file, err := f.fileOptions()
 	if err != nil {
 		return m, err
 	}
 	m.File.LastRow, m.MaxFieldBytes = file.LastRow, maxFieldBytes
-	m.ValidFrom, m.ValidUntil = f.Get("valid_from"), f.Get("valid_until")
+	f.overrideFileOptions(&m, file)
+
+	if m.ValidFromColumn == "" {
+		m.ValidFrom = f.Get("valid_from")
+	}
+	if m.ValidUntilColumn == "" {
+		m.ValidUntil = f.Get("valid_until")
+	}
 	if m.TimestampColumn == "" {
 		m.Timestamp = f.Get("timestamp")
 	}
-	if class := f.Get("source_class"); class != "" {
+	if class := f.Get("source_class"); class != "" && m.SourceClassColumn == "" {
 		m.SourceClass, m.DefaultClass = class, false
 	}
-	if f.Get("confidence") != "" {
+	if typed := f.Get("confidence"); typed != "" && m.ConfidenceColumn == "" {
 		m.DefaultConfidence = false
-		m.Confidence, err = f.confidence()
-	}
-	if len(m.Fields) > maxFields {
-		return m, errors.New("the stored mapping has too many computed columns for this page: use stemectl import")
+		m.Confidence, err = parseConfidence(typed)
 	}
 	if err != nil {
 		return m, err
@@ -162,33 +228,77 @@ func (f *importForm) withOverrides(m mapping.Mapping) (mapping.Mapping, error) {
 	return f.withAnswers(m)
 }
 
-// fillFileOptions sets the controls that say how a file is read from a stored mapping.
+// overrideFileOptions replaces those options of a stored mapping that the visitor has chosen for this file.
+func (f *importForm) overrideFileOptions(m *mapping.Mapping, chosen table.Options) {
+	o := &m.File
+	for name := range f.chosen {
+		switch name {
+		case "format":
+			o.Format = chosen.Format
+		case "rows":
+			o.Rows = chosen.Rows
+		case "sheet":
+			o.Sheet, o.Remembered.Sheet = chosen.Sheet, false
+		case "encoding":
+			o.Encoding, o.Remembered.Encoding = chosen.Encoding, false
+		case "separator":
+			o.Separator = chosen.Separator
+		case "quotes":
+			o.Quotes = chosen.Quotes
+		case "unescape":
+			o.Unescape = chosen.Unescape
+		case "header_row":
+			o.HeaderRow = chosen.HeaderRow
+		case "column_names":
+			o.ColumnNames = chosen.ColumnNames
+		case "date_format":
+			m.DateFormat = table.DateFormat(f.Get(name))
+		case "timezone":
+			m.Timezone = f.Get(name)
+		case "rows_as_list":
+			m.RowsAsList = f.Get(name) != ""
+		}
+	}
+}
+
+// fillFileOptions proposes how the file is read from a stored mapping.
 func (f *importForm) fillFileOptions(m *mapping.Mapping) {
 	o := &m.File
 	for name, value := range map[string]string{
 		"format": string(o.Format), "rows": o.Rows, "sheet": o.Sheet, "encoding": o.Encoding, "separator": o.SeparatorName(), "quotes": o.Quotes,
 		"column_names": strings.Join(o.ColumnNames, ","), "date_format": string(m.DateFormat), "timezone": m.Timezone,
 	} {
-		if value != "" {
-			f.Set(name, value)
-		}
+		f.propose(name, value)
 	}
 	if o.HeaderRow > 0 {
-		f.Set("header_row", strconv.Itoa(o.HeaderRow))
+		f.propose("header_row", strconv.Itoa(o.HeaderRow))
 	}
 	if o.Unescape {
-		f.Set("unescape", "yes")
+		f.propose("unescape", "yes")
 	}
 	if m.RowsAsList {
-		f.Set("rows_as_list", "yes")
+		f.propose("rows_as_list", "yes")
 	}
 }
 
-// fillColumns sets the controls for the columns from a stored mapping, so that the visitor can change it. It skips
+// onColumn lets the conditions on a column test the one that has taken its place, if any has.
+func onColumn(conditions []mapping.Condition, former, column string) []mapping.Condition {
+	conditions = slices.Clone(conditions)
+	for i := range conditions {
+		if conditions[i].Column == former && column != "" {
+			conditions[i].Column = column
+		}
+	}
+	return conditions
+}
+
+// fillColumns proposes the controls for the columns from a stored mapping, so that the visitor can change it. It skips
 // every column that gave no values, and notes what the controls cannot express.
 func (f *importForm) fillColumns(m mapping.Mapping, t *table.Table) error {
-	recipe := importRecipe{Fields: m.Fields, Skip: m.Skip, NullPattern: m.NullPattern, Columns: map[string]columnRecipe{}}
+	recipe := importRecipe{Fields: map[string]mapping.Field{}, Skip: m.Skip, NullPattern: m.NullPattern, Columns: map[string]columnRecipe{}}
 	recipe.importChoices = importChoices{Keep: m.Keep, KeepLast: m.KeepLast, KeepAbsentSources: m.KeepAbsentSources, ShortYears: m.ShortYears}
+	maps.Copy(recipe.Fields, m.Fields)
+
 	var lost []string
 	inForm := func(name string) string {
 		if _, computed := m.Fields[name]; computed || name == "" {
@@ -200,26 +310,37 @@ func (f *importForm) fillColumns(m mapping.Mapping, t *table.Table) error {
 			return ""
 		}
 		column := formName(t.Columns[index])
-		if column != name && slices.Contains(m.ValueColumns, name) {
-			lost = append(lost, "the name "+table.Name(name)+" for the column "+table.Name(column))
+		if column != name && slices.Contains(m.ValueColumns, name) { // the predicate keeps its spelling
+			recipe.Fields[name] = mapping.Field{From: []string{column}}
+			return name
 		}
 		return column
 	}
+
+	subject := inForm(m.SubjectColumn)
+	if guessed := f.Get("subject_column"); subject == "" && !hasName(f.Last.Columns, guessed) { // it may have been renamed
+		subject = guessed
+	}
 	f.take(advice.Proposal{
-		Subject: inForm(m.SubjectColumn), Predicate: inForm(m.PredicateColumn), Source: inForm(m.SourceColumn),
+		Subject: subject, Predicate: inForm(m.PredicateColumn), Source: inForm(m.SourceColumn),
 		SourceClass: inForm(m.SourceClassColumn), Confidence: inForm(m.ConfidenceColumn), Timestamp: inForm(m.TimestampColumn),
 		ValidFrom: inForm(m.ValidFromColumn), ValidUntil: inForm(m.ValidUntilColumn),
 		Skipped: slices.Concat(f.Columns, slices.Collect(maps.Keys(m.Fields))),
 	})
+	if subject != m.SubjectColumn && !hasName(t.Columns, m.SubjectColumn) {
+		recipe.Skip = onColumn(recipe.Skip, m.SubjectColumn, f.Get("subject_column"))
+		recipe.Keep = onColumn(recipe.Keep, m.SubjectColumn, f.Get("subject_column"))
+	}
+
 	for _, name := range append(m.ValueColumns, m.ObjectColumn) {
 		column := inForm(name)
 		if column == "" {
 			continue
 		}
 		o := m.OptionsFor(name)
-		f.Set("type:"+column, cmp.Or(o.ObjectType, "auto"))
-		f.Set("decimal:"+column, strings.NewReplacer(".", "point", ",", "comma").Replace(o.DecimalMark))
-		f.Set("missing:"+column, strings.Join(o.Missing, ", "))
+		f.propose("type:"+column, strings.TrimPrefix(o.ObjectType, "auto"))
+		f.propose("decimal:"+column, strings.NewReplacer(".", "point", ",", "comma").Replace(o.DecimalMark))
+		f.propose("missing:"+column, strings.Join(o.Missing, ", "))
 		if extra := (columnRecipe{Split: o.Split, Scale: o.Scale, Ordered: o.Ordered, DateFormat: o.DateFormat, ShortYears: o.ShortYears}); extra != (columnRecipe{}) {
 			recipe.Columns[column] = extra
 		}
@@ -233,10 +354,16 @@ func (f *importForm) fillColumns(m mapping.Mapping, t *table.Table) error {
 	if m.PredicateColumn != "" && len(m.Columns) > 0 && !slices.Equal(slices.Collect(maps.Keys(m.Columns)), []string{m.ObjectColumn}) {
 		lost = append(lost, "its options for single predicates")
 	}
+
+	text, err := yaml.Marshal(recipe)
+	written := strings.TrimPrefix(string(text), "{}\n")
+	f.propose("recipe", written)
+	if !strings.Contains(f.Get("recipe"), written) {
+		lost = append(lost, "what it had under “"+recipeLabel+"”")
+	}
+
 	if len(lost) > 0 {
 		f.Last.Notes = append(f.Last.Notes, "the controls below have the last mapping, except for "+strings.Join(lost, ", "))
 	}
-	text, err := yaml.Marshal(recipe)
-	f.Set("recipe", strings.TrimPrefix(string(text), "{}\n"))
 	return err
 }

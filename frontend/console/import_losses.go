@@ -15,7 +15,7 @@ import (
 
 // lossesInFile are those that do not depend on what is stored.
 func lossesInFile(plan *mapping.Plan) []string {
-	losses := plan.Losses()
+	losses := append(plan.Losses(), plan.SkippedRows()...)
 
 	m := plan.Mapping()
 	if m.File.Sheet != "" {
@@ -65,7 +65,7 @@ func (v *visit) findReplaced(view *importView, keys *importer.Remote) error {
 	if i := slices.IndexFunc(changes, func(c compare.Change) bool { return c.Kind == compare.Changed }); i >= 0 {
 		c := changes[i]
 		view.Losses = append(view.Losses, fmt.Sprintf("the file replaces %s of its sources, unless those are dated later; for example, %s · %s goes from %s to %s",
-			count(summary.Edition.Changed, "stored value"), clip(60, c.Subject), clip(40, c.Predicate), clip(60, c.Before), clip(60, c.After)))
+			count(summary.Edition.Changed, "stored value"), clip(60, c.Subject), clip(40, c.Predicate), clip(100, c.Before), clip(100, c.After)))
 	}
 	return nil
 }

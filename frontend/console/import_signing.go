@@ -195,7 +195,7 @@ func runImport(v *visit, view importView) (*page, error) {
 		known := len(remarks)
 		remarks = noteOnce(remarks, note)
 		if len(remarks) > known {
-			stream.send(signingLine{Remark: clip(600, view.Form.Worded(inBrowserTerms(remarks[known])))})
+			stream.send(signingLine{Remark: clip(600, view.Form.Worded(remarks[known]))})
 		}
 	}
 	options.Refused = func(r mapping.Refusal) error {
@@ -293,8 +293,8 @@ func (v *visit) afterUndo(ctx context.Context, id assertion.Hash, undone importe
 
 func notUndone(err error) error {
 	if e, ok := errors.AsType[*importer.LaterEditionError](err); ok {
-		return &refusal{http.StatusConflict, "Nothing was undone, because a later edition of " + clip(80, e.Later.Sources[0].Name) +
-			" rests on this import. Undo the import " + e.Later.ID.Short() + " of " + moment(e.Later.CommittedAt) + " first."}
+		return &refusal{http.StatusConflict, "Nothing was undone, because a later edition rests on this import. First undo “" +
+			clip(80, importRow{e.Later}.Name()) + "” of " + moment(e.Later.CommittedAt) + "."}
 	}
 	if errors.Is(err, importer.ErrKeyMissing) {
 		return &refusal{http.StatusForbidden, "Nothing was undone, because this browser lacks the signing keys that made the import. " +

@@ -55,5 +55,6 @@ func (v *visit) imports(cursor string, limit int) (*v1.ImportsResponse, error) {
 	for i := range found.Imports {
 		found.Imports[i] = bookkeeping.ShownImport(found.Imports[i])
 	}
+	found.Imports = withoutOvertaken(found.Imports)
 	return found, nil
 }

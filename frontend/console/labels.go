@@ -158,7 +158,8 @@ func (v *visit) nameAgents() {
 // importersNamed bounds the reads that a page makes for importerName.
 const importersNamed = 50
 
-// importerName describes an agent by the file of a source's latest import, if it has signed that.
+// importerName describes an agent that has signed a source's latest import: by its file, or by the source if the
+// key has signed other files too.
 // Imports make a signing key for each source, and nobody gives those keys names.
 func (v *visit) importerName(id assertion.AgentID, source *assertion.Hash) string {
 	found, err := v.api.Imports(v.ctx, source, "", editionsPerPage)
@@ -170,6 +171,11 @@ func (v *visit) importerName(id assertion.AgentID, source *assertion.Hash) strin
 	latest := &found.Imports[max(counting, 0)]
 	if !slices.ContainsFunc(latest.Sources, func(s v1.ImportSource) bool { return s.AgentID == id }) {
 		return ""
+	}
+
+	isOtherFile := func(made v1.Import) bool { return made.File != latest.File && made.Sources[0].AgentID == id }
+	if found.NextCursor != "" || slices.ContainsFunc(found.Imports, isOtherFile) {
+		return "Importer of " + latest.Sources[0].Name
 	}
 	return "Importer of " + cmp.Or(latest.File, "a table")
 }

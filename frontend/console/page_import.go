@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -43,7 +44,7 @@ type importView struct {
 	Form    *importForm
 	Plan    *mapping.Plan
 	Problem string
-	// Ways are those on from a Problem that is an ambiguity.
+	// Ways are those on from a Problem that is an ambiguity, or else the spellings that are offered.
 	Ways    []table.Way
 	Overlap *advice.Overlap
 	// Earlier is the latest import of the table's first sources, if there is one.
@@ -87,13 +88,23 @@ func (c *Console) readUpload(isPreview bool, respond func(*visit, importView) (*
 		ctx, cancelReading := context.WithTimeout(whole, pageTimeout)
 		defer cancelReading()
 		v.ctx = ctx
-		view := importView{Form: &importForm{Values: v.r.PostForm}}
+
+		sum := sha256.New()
+		if _, err := io.Copy(sum, io.NewSectionReader(content, 0, content.Size())); err != nil {
+			return nil, err
+		}
+		form, err := readImportForm(v.r.PostForm, fmt.Sprintf("%.8x", sum.Sum(nil)), isPreview)
+		if err != nil {
+			return nil, err
+		}
+
+		view := importView{Form: form}
 		file, err := table.Unpack(ctx, content, name, view.Form.Get("member"),
 			table.Resources{MaxBytes: maxUnpackedBytes, MaxRows: maxImportClaims, TempDir: c.config.TempDir})
 		if err == nil {
 			defer file.Close()
 			view.input = &mapping.Input{File: file, Path: name}
-			view.Plan, err = v.planImport(view.input, view.Form, isPreview)
+			view.Plan, err = v.planImport(view.input, view.Form)
 		}
 		if errors.Is(err, context.DeadlineExceeded) {
 			view.Problem = "Reading the file takes too long here: use stemectl import."
@@ -145,11 +156,11 @@ func (v *visit) uploadedFile(command string) (content *io.SectionReader, name st
 	return io.NewSectionReader(file, 0, header.Size), header.Filename, nil
 }
 
-func (v *visit) planImport(in *mapping.Input, form *importForm, isPreview bool) (*mapping.Plan, error) {
+func (v *visit) planImport(in *mapping.Input, form *importForm) (*mapping.Plan, error) {
 	if in.File.HasPrefix(export.Magic) {
 		return nil, errors.New("this is an export, whose claims are signed already: use stemectl import")
 	}
-	chosen, err := v.chooseMapping(in.File, form, isPreview)
+	chosen, err := v.chooseMapping(in.File, form)
 	if err != nil {
 		return nil, err
 	}
@@ -166,7 +177,15 @@ func (v *visit) planImport(in *mapping.Input, form *importForm, isPreview bool) 
 	} else if !v.Leaderless {
 		in.Lookup = &basis.ClusterLookup{Node: v.api}
 	}
+
 	plan, err := in.Plan(v.ctx, chosen, "")
+	if err == nil && form.proposes && !form.ReadsAsBefore() && v.proposeCodes(form, plan) {
+		chosen, err = form.mapping()
+		if err != nil {
+			return nil, err
+		}
+		plan, err = in.Plan(v.ctx, chosen, "")
+	}
 	if err == nil && (plan.Claims > maxImportClaims || plan.Bytes > maxClaimBytes) {
 		return nil, fmt.Errorf("the table gives %s of about %d MiB, but this page takes %s and %d MiB: skip columns, or use stemectl import",
 			count(plan.Claims, "claim"), plan.Bytes>>20, count(maxImportClaims, "claim"), maxClaimBytes>>20)
@@ -175,89 +194,77 @@ func (v *visit) planImport(in *mapping.Input, form *importForm, isPreview bool) 
 }
 
 // chooseMapping returns the mapping with which the source was last read, or else the one in the form's controls.
-func (v *visit) chooseMapping(file *table.File, form *importForm, isPreview bool) (none mapping.Mapping, _ error) {
-	if !form.Has("source") && !form.Has("source_column") {
-		form.Set("source", form.Get("next_of"))
-		if isPreview && form.Get("next_of") != "" { // the next file of a source takes the place of the last
-			form.Set("edition", "on")
-		}
+func (v *visit) chooseMapping(file *table.File, form *importForm) (none mapping.Mapping, _ error) {
+	form.propose("source", form.Get("next_of"))
+	if form.isPreview && form.Get("next_of") != "" { // the next file of a source takes the place of the last
+		form.propose("edition", "on")
 	}
-	tryLast := func(t *table.Table) (*mapping.Mapping, error) {
-		known, err := v.recall(form, t)
-		if err != nil {
-			return nil, err
-		}
-		offered := isPreview && form.offer(known)
-		last, err := form.lastMapping(v.ctx, known, file)
-		if offered && last != nil && known.Editions {
-			form.Set("edition", "on")
-		}
-		return last, err
-	}
-	if last, err := tryLast(nil); err != nil {
-		return none, err
-	} else if last != nil {
-		return *last, nil
-	}
-	// The visitor has just asked for the controls, which then begin with the last mapping.
-	fills := form.Last != nil && form.Last.Mapping != nil && len(form.Last.Notes) == 0 && form.Get("controls_hidden") != ""
-	if fills {
-		form.fillFileOptions(form.Last.Mapping)
-	}
-	t, options, err := v.openUpload(file, form)
+
+	known, err := v.recall(form, nil)
 	if err != nil {
 		return none, err
 	}
-	if fills {
-		if err := form.fillColumns(form.Last.Proposed(), t); err != nil {
+	if known == nil || known.Mapping == nil {
+		t, err := v.openUpload(file, form)
+		if err != nil {
+			return none, err
+		}
+
+		if known == nil && form.isPreview && slices.Contains(form.Columns, form.Get("source_column")) {
+			known, err = v.recall(form, t)
+		}
+		if err != nil {
 			return none, err
 		}
 	}
-	if isPreview && form.Last == nil && slices.Contains(form.Columns, form.Get("source_column")) {
-		if last, err := tryLast(t); err != nil {
-			return none, err
-		} else if last != nil {
-			return *last, nil
-		}
+	if known == nil {
+		return form.mapping()
 	}
-	if form.Last != nil && form.Last.Mapping == nil && form.Get("new_mapping") == "" {
+
+	form.Last = &lastMapping{Settings: known}
+	form.Set("known", known.Source)
+	switch {
+	case known.Mapping != nil:
+		return v.followLastMapping(file, form)
+	case form.Get("new_mapping") == "":
 		return none, fmt.Errorf("the mapping of the source %s %s, so none is proposed: use stemectl import with --mapping FILE, "+
-			"or choose another mapping below", table.Quote(form.Last.Source), form.Last.Withheld.Explain())
+			"or choose another mapping below", table.Quote(known.Source), known.Withheld.Explain())
 	}
-	return form.mapping(options)
+	return form.mapping()
 }
 
 // openUpload finds the layout of a file, and gives the form its columns.
-func (v *visit) openUpload(file *table.File, form *importForm) (*table.Table, table.Options, error) {
+func (v *visit) openUpload(file *table.File, form *importForm) (*table.Table, error) {
+	form.Columns = nil
 	options, err := form.fileOptions()
 	if err != nil {
-		return nil, options, err
+		return nil, err
 	}
 	t, err := table.Open(v.ctx, file, options, nil)
 	if err != nil {
-		return nil, options, err
+		return nil, err
 	}
 
 	if err := t.CheckSheets(); err != nil {
-		return nil, options, err
+		return nil, err
 	}
 
-	if !form.Has("rows") {
+	if form.proposes && !form.IsChosen("rows") && options.Rows == "" {
 		path, err := advice.FindRows(v.ctx, t)
 		if err != nil {
-			return nil, options, err
+			return nil, err
 		}
 		if path != "" {
-			form.Set("rows", path)
+			form.propose("rows", path)
 			return v.openUpload(file, form)
 		}
 	}
 
 	t, err = t.WithInnerFields(v.ctx)
 	if err != nil {
-		return nil, options, err
+		return nil, err
 	}
-	return t, options, form.adopt(v.ctx, t, v.isSubject)
+	return t, form.adopt(v.ctx, t, v.isSubject)
 }
 
 // isSubject reports whether there are claims on a name, as far as the visitor may know.
@@ -279,6 +286,7 @@ func previewImport(v *visit, view importView) (*page, error) {
 func (v *visit) advise(view *importView) error {
 	const sourcesLookedUp = 5
 	view.Losses = lossesInFile(view.Plan)
+	v.offerSpellings(view)
 
 	overlap, err := advice.CheckOverlap(v.ctx, view.Plan, v.api, client.Query{Subject: v.scope(), Consistency: v.consistency()})
 	if err == nil {
@@ -336,14 +344,10 @@ func (v *visit) compareEdition(view *importView, keys *importer.Remote) error {
 	return err
 }
 
-// obstacle is the reason in the error of an import that has not begun.
-func obstacle(err error) string {
-	return inBrowserTerms(strings.ReplaceAll(err.Error(), importer.ErrNoEdition.Error()+": ", ""))
-}
-
-func inBrowserTerms(message string) string {
-	return strings.NewReplacer("in this keyring", "in this browser", "use the keyring of", "use the browser or the keyring of",
-		", or put that key into STEMEDB_SIGNING_KEY", "").Replace(message)
+// OffersTakeOver reports whether the importer names a take-over as a way on, or the visitor has chosen it.
+func (view importView) OffersTakeOver() bool {
+	advises := func(message string) bool { return strings.Contains(message, "--take-over") }
+	return view.Form.Get("take_over") != "" || advises(view.Obstacle) || slices.ContainsFunc(view.Notes, advises)
 }
 
 // noteOnce adds a note to a short list that lacks it.
@@ -360,7 +364,7 @@ func noteOnce(notes []string, note string) []string {
 
 func downloadRefusals(v *visit, view importView) (*page, error) {
 	if view.Plan == nil {
-		return nil, badRequest("%s", view.Problem)
+		return nil, badRequest("%s", view.Form.Worded(view.Problem))
 	}
 	v.w.Header().Set("Content-Type", "application/octet-stream")
 	v.w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="refused.%s"`, view.Plan.RefusalFormat()))

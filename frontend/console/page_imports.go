@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
+	"slices"
+	"strconv"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -16,9 +19,8 @@ const (
 	importsPerPage = 25
 	// importedExamples is how many of an import's claims its page shows, of those added and those withdrawn.
 	importedExamples = 10
-	// importedAnswers is how many of the answers that an edition has changed it shows, and countedAnswers how many it counts.
+	// importedAnswers is how many of the answers that an edition has changed it shows.
 	importedAnswers = 100
-	countedAnswers  = v1.MaxLimit
 )
 
 // importRow is an import with the words for it.
@@ -61,8 +63,10 @@ type importedView struct {
 	// Answers is nil unless it has made an edition.
 	Answers *importer.ChangedAnswers
 	Changed []changedAnswer
-	// AllChanges says that the page is one of the list of all changed answers, and NextChanges is the address of its next.
+	// AllChanges says that the page is one of the list of all changed answers. It then has those From one position To
+	// another, and NextChanges is the address of its next.
 	AllChanges  bool
+	From, To    int
 	NextChanges string
 }
 
@@ -89,7 +93,7 @@ func importedPage(v *visit) (*page, error) {
 	made = new(bookkeeping.ShownImport(*made))
 	view := importedView{importRow: importRow{made}, Claims: map[assertion.Hash]int{}}
 	var added, gone []assertion.Hash
-	edited := false
+	edited, listed := false, map[assertion.Hash]bool{}
 	for step, err := range v.api.ImportSteps(v.ctx, made.ID) {
 		if errors.Is(err, client.Code(v1.CodeNotFound)) { // it is staged, or was interrupted before its first step
 			break
@@ -97,6 +101,11 @@ func importedPage(v *visit) (*page, error) {
 			return nil, err
 		}
 		view.Signer = cmp.Or(view.Signer, new(step.AgentID))
+		if made.State == v1.ImportInterrupted {
+			for _, h := range step.Hashes {
+				listed[h] = true
+			}
+		}
 		if internal[step.Source] && step.Action != assertion.ImportUndo && step.Action != assertion.ImportEdition {
 			continue
 		}
@@ -112,6 +121,11 @@ func importedPage(v *visit) (*page, error) {
 			edited = true
 		}
 	}
+	if made.State == v1.ImportInterrupted {
+		if err := view.addUnlisted(v, listed); err != nil {
+			return nil, err
+		}
+	}
 	if edited {
 		if err := view.addChangedAnswers(v); err != nil {
 			return nil, err
@@ -123,21 +137,61 @@ func importedPage(v *visit) (*page, error) {
 	return &page{Template: "imported", Title: view.Name(), Data: view}, err
 }
 
+// addUnlisted counts the claims that an interrupted import has stored, and that its steps do not list. They count in
+// answers, and an undo removes them too.
+func (view *importedView) addUnlisted(v *visit, listed map[assertion.Hash]bool) error {
+	for record, err := range v.api.ImportRecords(v.ctx, view.ID) {
+		if err != nil {
+			return err
+		}
+		if !record.Claim.IsZero() && !listed[record.Claim] {
+			view.Claims[record.Source.SourceHash]++
+			view.Added++
+		}
+	}
+	return nil
+}
+
+// countLimits bound the count of the answers that an edition has changed, for which each question is resolved twice.
+type countLimits struct {
+	changed, compared int
+	time              time.Duration
+}
+
+// The page of an import is opened to undo it too, so it waits less than the list does.
+var (
+	summaryLimits = countLimits{changed: 2000, compared: 20_000, time: pageTimeout / 4}
+	listLimits    = countLimits{changed: 10_000, compared: maxImportClaims, time: pageTimeout / 2}
+)
+
 // addChangedAnswers counts the answers that an edition has changed, and lists the first, or else a page of all.
+// The API's pages may be empty or repeat a question, so each page here is cut from the whole list.
 func (view *importedView) addChangedAnswers(v *visit) (err error) {
-	view.Answers, err = importer.ListChangedAnswers(v.ctx, v.api, view.ID, countedAnswers, countedAnswers)
+	view.AllChanges = v.Param("changes") == "all"
+	limits, kept := summaryLimits, importedAnswers
+	if view.AllChanges {
+		limits, kept = listLimits, listLimits.changed+v1.MaxLimit
+	}
+
+	deadline := time.Now().Add(limits.time)
+	view.Answers, err = importer.ListChangedAnswers(v.ctx, v.api, view.ID, kept, v1.MaxLimit, func(changed, compared int) bool {
+		return changed >= limits.changed || compared >= limits.compared || time.Now().After(deadline)
+	})
 	if err != nil {
 		return err
 	}
 
-	listed := first(importedAnswers, view.Answers.First)
-	view.AllChanges = v.Param("changes") == "all"
-	if view.AllChanges {
-		page, err := v.api.ImportDiff(v.ctx, client.Query{OnlyChanged: true, Limit: countedAnswers, Cursor: v.Param("cursor")}, view.ID)
-		if err != nil {
-			return err
+	listed := view.Answers.First
+	slices.SortFunc(listed, func(a, b v1.QuestionDiff) int {
+		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate))
+	})
+	if pages := slices.Collect(slices.Chunk(listed, v1.MaxLimit)); view.AllChanges && len(pages) > 0 {
+		current := v.pageNumber(len(pages))
+		listed, view.From = pages[current-1], (current-1)*v1.MaxLimit+1
+		view.To = view.From + len(listed) - 1
+		if current < len(pages) {
+			view.NextChanges = v.With("page", strconv.Itoa(current+1))
 		}
-		listed, view.NextChanges = page.Questions, v.next(page.NextCursor)
 	}
 
 	for _, d := range listed {

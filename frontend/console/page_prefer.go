@@ -29,10 +29,10 @@ type preferView struct {
 	Prefer            assertion.Hash
 	Source            string
 	Total, Unexamined int
-	// Predicates are those on which a standing rule is offered.
-	Predicates []string
+	// Predicates are those on which a standing rule is offered, and InForce those that have it already.
+	Predicates, InForce []string
 	// Rules are the offers for the first of them. RuleChanges adds up their previews, which RulesCut says are incomplete.
-	Rules       []v1.RuleOffer
+	Rules       []ruleOffer
 	RuleChanges int
 	RulesCut    bool
 	// Challenged counts the disputes that have a decision, which no rule overturns.
@@ -99,9 +99,37 @@ func (v *visit) preview() (*preferView, error) {
 	return view, nil
 }
 
+// setAsideRulesInForce moves the predicates that prefer the source already from Predicates to InForce.
+func (view *preferView) setAsideRulesInForce(v *visit) error {
+	if v.Leaderless || len(view.Predicates) == 0 {
+		return nil
+	}
+
+	asked := first(rulesAtOnce, view.Predicates)
+	known, err := v.api.PredicatesNamed(v.ctx, asked)
+	if err != nil {
+		return err
+	}
+
+	for _, p := range known {
+		if prefersFirst(p, view.Prefer.String()) {
+			view.InForce = append(view.InForce, p.Name)
+		}
+	}
+	view.Predicates = slices.DeleteFunc(view.Predicates, func(name string) bool { return slices.Contains(view.InForce, name) })
+	return nil
+}
+
 // previewRules finds what standing rules would change. They hold for all subjects, whatever the filters select.
 func (view *preferView) previewRules(v *visit) error {
-	if !v.Describer() || len(view.Predicates) == 0 {
+	if !v.Describer() {
+		return nil
+	}
+
+	if err := view.setAsideRulesInForce(v); err != nil {
+		return err
+	}
+	if len(view.Predicates) == 0 {
 		return nil
 	}
 
@@ -110,9 +138,9 @@ func (view *preferView) previewRules(v *visit) error {
 		return err
 	}
 
-	view.Rules = report.Offers
+	view.Rules = ruleOffers(report.Offers)
 	for _, rule := range view.Rules {
-		view.RuleChanges += rule.Preview.Changes
+		view.RuleChanges += rule.Changes()
 		view.RulesCut = view.RulesCut || rule.Preview.Truncated
 	}
 	return nil
@@ -154,11 +182,7 @@ func preferAlways(v *visit, form url.Values) error {
 		return nil
 	}
 
-	report, err := v.api.PreviewRule(v.ctx, source, names, v.consistency())
-	if err != nil {
-		return err
-	}
-	if err := checkEffects(form, report.Offers); err != nil {
+	if err := v.checkPreviewedRules(form, source, names); err != nil {
 		return err
 	}
 
@@ -175,6 +199,24 @@ func preferAlways(v *visit, form url.Values) error {
 		}
 	}
 	return nil
+}
+
+// checkPreviewedRules is checkEffects for the ticked predicates. The rules of one preview share its rows, so it asks
+// for all that the page has shown.
+func (v *visit) checkPreviewedRules(form url.Values, source assertion.Hash, ticked []string) error {
+	var previewed []string
+	for _, shown := range first(rulesAtOnce, shownRules(form)) {
+		previewed = append(previewed, shown.name)
+	}
+	if len(previewed) == 0 {
+		return nil
+	}
+
+	report, err := v.api.PreviewRule(v.ctx, source, previewed, v.consistency())
+	if err != nil {
+		return err
+	}
+	return checkEffects(form, slices.DeleteFunc(report.Offers, func(o v1.RuleOffer) bool { return !slices.Contains(ticked, o.Predicate) }))
 }
 
 // preferSource makes those decisions of a preview that are ticked and that it would still propose.

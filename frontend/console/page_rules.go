@@ -4,8 +4,6 @@ import (
 	"errors"
 	"net/url"
 	"slices"
-	"strconv"
-	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -14,6 +12,7 @@ import (
 
 type rulesView struct {
 	*v1.DecisionReport
+	Rules []ruleOffer
 	// InForce are the descriptions that have a standing rule, and Next the address that looks at further predicates.
 	InForce []*assertion.Schema
 	Next    string
@@ -26,7 +25,7 @@ func rulesPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	view := &rulesView{DecisionReport: report}
+	view := &rulesView{DecisionReport: report, Rules: ruleOffers(report.Offers)}
 	if !v.Leaderless {
 		err = view.addRulesInForce(v)
 	}
@@ -55,19 +54,6 @@ func (view *rulesView) addRulesInForce(v *visit) error {
 func prefersFirst(p v1.Predicate, source string) bool {
 	preferred := p.Description.Preferred()
 	return len(preferred) > 0 && preferred[0].String() == source
-}
-
-// checkEffects refuses rules that would change another number of answers than their form has shown.
-func checkEffects(form url.Values, rules []v1.RuleOffer) error {
-	for _, shown := range form["shown"] {
-		changes, name, _ := strings.Cut(shown, " ")
-		for _, r := range rules {
-			if r.Lens+r.Predicate == name && !r.Preview.Truncated && strconv.Itoa(r.Preview.Changes) != changes {
-				return stale("the rule for %s would change %s by now", clip(60, name), count(r.Preview.Changes, "answer"))
-			}
-		}
-	}
-	return nil
 }
 
 func acceptRule(v *visit, form url.Values) error {

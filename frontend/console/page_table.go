@@ -3,8 +3,11 @@ package console
 import (
 	"errors"
 	"net/http"
+	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -83,6 +86,17 @@ type tableCell struct {
 	Column, URL string
 }
 
+// Ticked is what the row's box selects. A name that ends in * would be read as the prefix before that.
+func (r tableRow) Ticked() string {
+	if strings.HasSuffix(r.Subject, "*") {
+		return r.Subject + "*"
+	}
+	return r.Subject
+}
+
+// comparedIn is the parameter with the address of the view whose rows are compared. It stays if none is ticked.
+const comparedIn = "from"
+
 var errTooWide = errors.New("the table has more columns than a page")
 
 func tablePage(v *visit) (*page, error) {
@@ -98,6 +112,11 @@ func tablePage(v *visit) (*page, error) {
 	err := view.findImportSets(v)
 	if err != nil {
 		return nil, err
+	}
+
+	noneTicked := v.params.Has(comparedIn) && !v.params.Has("entity")
+	if from, err := url.Parse(v.Param(comparedIn)); err == nil && noneTicked {
+		v.params = from.Query()
 	}
 
 	view.Address, err = tableview.Parse(v.params)
@@ -120,6 +139,10 @@ func tablePage(v *visit) (*page, error) {
 		}
 		view.Problem, p.Status = &problem, problem.Status
 	}
+	if noneTicked {
+		view.Notes = append(view.Notes, "tick the rows that you want to compare")
+	}
+
 	counts, err := counted()
 	if err != nil {
 		return nil, err
@@ -353,10 +376,20 @@ func (view *tableView) evidenceOf(subject, predicate string, via *v1.Via) string
 	return address("/console/question", "subject", subject, "predicate", predicate, "lens", view.Lens, "since", since)
 }
 
+// countsCells matches the API's notes on cells, which it counts in the rows that it has sent. What they quote is the users' text.
+var countsCells = regexp.MustCompile(`^[^"]*\bcells?\b`)
+
 func (view *tableView) paginate(end *v1.TableEnd) {
 	skipped := (view.Page - 1) * rowsPerPage
-	view.Total, view.From, view.To, view.Notes = end.Total, skipped+1, skipped+end.Rows, append(view.Notes, end.Notes...)
+	view.Total, view.From, view.To = end.Total, skipped+1, skipped+end.Rows
 	view.Pages = max((end.Total+rowsPerPage-1)/rowsPerPage, 1)
+	for _, note := range end.Notes {
+		if view.Pages > 1 && countsCells.MatchString(note) {
+			note = "on this page, " + note
+		}
+		view.Notes = append(view.Notes, note)
+	}
+
 	if view.Page > 1 {
 		view.First, view.Prev = view.OnPage(1), view.OnPage(min(view.Page-1, view.Pages))
 	}

@@ -33,7 +33,7 @@ func TestThePreviewOfARuleCountsWhatItsButtonChanges(t *testing.T) {
 	b.open(prefer+"&subject=pier1").shows("That would change 14 answers today", "pier13", "Of 1 dispute")
 	b.open(prefer).shows("That would change 14 answers today", "Of 3 disputes").press("Make it a standing rule", "on", "berths")
 
-	b.open(prefer + "&predicate=berths").shows("That would change 0 answers today")
+	b.open(prefer + "&predicate=berths").shows("already prefers this source for berths").lacks("Make it a standing rule")
 	b.counted("/").shows("No dispute waits")
 	b.open("/console/table?verdict=open").shows("No subject fits")
 	b.open("/console/table?verdict=open&show=berths").shows("No subject fits")

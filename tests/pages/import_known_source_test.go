@@ -1,6 +1,7 @@
 package pages
 
 import (
+	"encoding/json"
 	"io"
 	"net/http"
 	"strings"
@@ -16,23 +17,39 @@ import (
 	"github.com/stemedb/stemedb/importer/table"
 )
 
-// importEdition imports a table of lakes as stemectl does. It returns the source's key as the script describes it.
+// importEdition is importFile for a table of lakes.
 func importEdition(t *testing.T, s *site, m mapping.Mapping, o importer.Options) string {
 	t.Helper()
-	const lakes = "lake,depth,warden\nFir,12 m,Al\nOak,30 m,Bo\n"
-	file, err := table.Unpack(t.Context(), io.NopCloser(strings.NewReader(lakes)), "may.csv", "", table.Resources{TempDir: t.TempDir()})
+	m.SubjectColumn, m.ValueColumns = "lake", []string{"depth"}
+	return importFile(t, s, "lake,depth,warden\nFir,12 m,Al\nOak,30 m,Bo\n", m, o)
+}
+
+// importFile imports an edition as stemectl does. It returns the keys of its sources as the script describes them.
+func importFile(t testing.TB, s *site, content string, m mapping.Mapping, o importer.Options) string {
+	t.Helper()
+	file, err := table.Unpack(t.Context(), io.NopCloser(strings.NewReader(content)), "may", "", table.Resources{TempDir: t.TempDir()})
 	s.must(nil, err)
 	defer file.Close()
-	m.SubjectColumn, m.ValueColumns, m.Confidence, m.Timestamp = "lake", []string{"depth"}, 1, "2025-05-01"
-	plan, err := (&mapping.Input{File: file, Path: "may.csv"}).Plan(t.Context(), m, "")
+
+	m.Confidence, m.Timestamp = 1, "2025-05-01"
+	plan, err := (&mapping.Input{File: file, Path: "may"}).Plan(t.Context(), m, "")
 	s.must(nil, err)
+
 	keyring, err := client.OpenKeyring(t.TempDir())
 	s.must(nil, err)
 	o.BatchSize, o.Workers, o.Node, o.Edition = 10, 1, s.api, new(compare.Options)
 	s.must(importer.Run(t.Context(), plan, keyring, s.api, o))
-	key, err := keyring.Key(m.Source)
+
+	agents := map[string]assertion.AgentID{}
+	for _, claim := range plan.FirstClaims {
+		key, err := keyring.Key(claim.Source)
+		s.must(nil, err)
+		agents[claim.Source] = assertion.AgentOf(key)
+	}
+
+	keys, err := json.Marshal(map[string]any{"agents": agents})
 	s.must(nil, err)
-	return `{"agents": {"` + m.Source + `": "` + assertion.AgentOf(key).String() + `"}}`
+	return string(keys)
 }
 
 func TestTheNextFileOfASource(t *testing.T) {
@@ -50,18 +67,18 @@ func TestTheNextFileOfASource(t *testing.T) {
 		shows("as before: Regulatory", "left out: phone", "0 added", "1 changed", "1 unchanged", "Sign and import the edition").lacks("Marks for missing")
 
 	// The controls begin with the last mapping.
-	b.upload(preview, june, "source", "office", "known", "office", "controls_hidden", "on", "keys", keys).
+	b.upload(preview, june, "source", "office", "as_before", "", "keys", keys).
 		shows("Marks for missing", "not used: warden, phone", "except for its patterns that rewrite values")
 
 	// Another browser can make no edition.
-	edition := []string{"source", "office", "known", "office", "as_before", "on", "edition", "on"}
+	edition := []string{"source", "office", "as_before", "on", "edition", "on"}
 	b.upload(preview, june, edition...).shows("no other key can replace").lacks("Sign and import", "STEMEDB_SIGNING_KEY")
 	b.upload(preview+"/prepare", june, edition...).status(http.StatusConflict)
 
 	keys = importEdition(t, s, mapping.Mapping{Source: "survey", LookupPaths: []string{"codes.csv"}}, importer.Options{Job: &settings.Job{Name: "lakes", File: "job.yaml"}})
 	b.open(pageOf("survey")).shows("belongs to the job", "lakes", "stemectl load job.yaml").lacks("Upload the next file")
 	b.upload(preview, june, "source", "survey", "keys", keys).shows("needs a lookup file", "stemectl load job.yaml").lacks("Sign and import")
-	b.upload(preview, june, "source", "survey", "known", "survey", "new_mapping", "on", "keys", keys).shows("Sign and import 6 claims")
+	b.upload(preview, june, "source", "survey", "new_mapping", "on", "keys", keys).shows("Sign and import 6 claims")
 }
 
 func TestTheImportPageSaysThatASourceMayNotBeNew(t *testing.T) {

@@ -37,6 +37,12 @@ func (b *browser) upload(path, content string, fields ...string) *page {
 	return b.send(http.MethodPost, path, body.String(), "Content-Type", form.FormDataContentType())
 }
 
+func preparedClaims(s *site, answer *page) (toSign importer.ToSign) {
+	s.t.Helper()
+	s.must(nil, json.Unmarshal([]byte(answer.status(http.StatusOK).raw), &toSign))
+	return toSign
+}
+
 // importAs signs a table's claims as the script does, with the key "own" and one named like each source.
 // It returns the node's answer, whose steps it does not store.
 func importAs(s *site, b *browser, table string, fields ...string) string {
@@ -45,8 +51,7 @@ func importAs(s *site, b *browser, table string, fields ...string) string {
 		keys, _ := json.Marshal(map[string]any{"own": claimtest.Agent("own"), "agents": agents})
 		return append(slices.Clone(fields), "keys", string(keys))
 	}
-	var toSign importer.ToSign
-	s.must(nil, json.Unmarshal([]byte(b.upload("/console/import/prepare", table, withKeys()...).status(http.StatusOK).raw), &toSign))
+	toSign := preparedClaims(s, b.upload("/console/import/prepare", table, withKeys()...))
 	var signatures []byte
 	for _, source := range toSign.Sources {
 		key := claimtest.Key("own")

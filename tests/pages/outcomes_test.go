@@ -73,7 +73,7 @@ func TestLossesStandBesideTheButton(t *testing.T) {
 	b.upload(preview, "item,price\nTea,\xa33\nJam,\xa34\n", "source", "shop", "encoding", "windows-1252").shows("£3", "Sign and import 2 claims").lacks("Left out or replaced")
 
 	keys := importEdition(t, s, mapping.Mapping{Source: "office"}, importer.Options{})
-	plain := []string{"source", "office", "known", "office", "as_before", "on", "keys", keys}
+	plain := []string{"source", "office", "edition", "", "keys", keys}
 	b.upload(preview, "lake,depth,warden\nFir,14 m,Al\n", plain...).in("losses").shows("columns left out: warden", "replaces 1 stored value", "from 12 m to 14 m")
 
 	b.upload(preview, "lake,depth\nFir,1\n", "next_of", "survey").shows("Import as an edition", "Sign and import the edition").lacks("Replace the previous edition")

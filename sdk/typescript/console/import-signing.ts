@@ -168,7 +168,7 @@ function keepJournal(name: string | undefined, journal: unknown): void {
   if (name) localStorage.setItem(JOURNALS, JSON.stringify({ ...journals(), [name]: journal }));
 }
 
-async function post(path: string, body: FormData | URLSearchParams): Promise<Response> {
+export async function post(path: string, body: FormData | URLSearchParams): Promise<Response> {
   const response = await fetch(path, { method: "POST", body });
   if (response.status === 401) throw new Error("your session has ended; sign in again in another tab, then try again");
   if (!response.ok) throw problemOn(await pageOf(response));

@@ -1,14 +1,15 @@
 // The import page. The node reads the table and shows what it would do. It keeps nothing between requests, so each
-// of them carries the file.
+// of them carries the file, and a hidden field with the state of the form (frontend/console/import_state.go).
 import type { Key } from "stemedb";
 import { all, say, sayProblem, sentence } from "./dom.js";
-import { ImportKeys, pageOf, problemOn, type Summary } from "./import-signing.js";
+import { ImportKeys, pageOf, post, problemOn, type Summary } from "./import-signing.js";
 import { currentKey } from "./key.js";
 import { patch } from "./patch.js";
 import { withKey } from "./session.js";
 
 const REGIONS = ["#import-report", "#import-details"];
 const MAX_FILE_BYTES = 16 * 2 ** 20;
+const TYPING_PAUSE_MS = 500;
 
 export function setUpImportPage(): void {
   const form = document.querySelector<HTMLFormElement>("form[data-import]");
@@ -25,7 +26,12 @@ class ImportPage {
   #previewed = Promise.resolve(false);
   /** The fields that were edited since it was asked for, and which it therefore must not change. */
   readonly #edited = new Set<Element>();
+  #typingPause?: ReturnType<typeof setTimeout>;
+  /** The chosen file, as it was when it was read. */
+  #copy?: File;
   #importing = false;
+  /** Whether that file has been imported. The next one then gets a new form, whereas a corrected one keeps the choices. */
+  #imported = false;
 
   constructor(
     private readonly form: HTMLFormElement,
@@ -34,7 +40,7 @@ class ImportPage {
 
   listen(): void {
     const { form, picker } = this;
-    form.addEventListener("input", (event) => this.#edited.add(event.target as Element));
+    form.addEventListener("input", (event) => this.#onInput(event.target as HTMLInputElement));
     form.addEventListener("change", (event) => this.#preview({ newFile: event.target === picker }));
     form.addEventListener("dragover", (event) => event.preventDefault());
     form.addEventListener("drop", (event) => {
@@ -46,9 +52,10 @@ class ImportPage {
       this.#preview({ newFile: true });
     });
     form.addEventListener("submit", (event) => {
-      if (event.submitter?.hasAttribute("formaction")) return; // a plain download
       event.preventDefault();
-      this.#preview({ newFile: false });
+      const download = event.submitter?.getAttribute("formaction");
+      if (download) void this.#download(download);
+      else this.#preview({ newFile: false });
     });
     form.addEventListener("click", (event) => {
       if ((event.target as Element).closest("[data-import-start]")) void this.#start();
@@ -58,7 +65,17 @@ class ImportPage {
     });
   }
 
+  /** A field is previewed when it is left. One that the button waits for is previewed at a pause in typing, too. */
+  #onInput(field: HTMLInputElement): void {
+    this.#edited.add(field);
+    clearTimeout(this.#typingPause);
+    if (field.type === "text" && (field.name === "source" || !startButton())) {
+      this.#typingPause = setTimeout(() => this.#preview({ newFile: false }), TYPING_PAUSE_MS);
+    }
+  }
+
   #preview({ newFile }: { newFile: boolean }): void {
+    clearTimeout(this.#typingPause);
     this.#previewed = this.#fetchPreview(newFile);
   }
 
@@ -69,12 +86,12 @@ class ImportPage {
     // Leaving a field for the button starts a preview, and a button that is really disabled would lose that click.
     startButton()?.setAttribute("aria-disabled", "true");
     this.#remarks?.replaceChildren();
-    if (newFile) for (const region of all(REGIONS.join())) region.replaceChildren();
-    const file = this.picker.files?.[0];
-    if (!file) return false;
+    if (newFile) this.#hidePreview();
+    const chosen = this.picker.files?.[0];
+    if (!chosen) return false;
     try {
-      if (file.size > MAX_FILE_BYTES) throw new Error("the file is larger than 16 MiB; use stemectl import for it");
       say(this.#output, "Reading the file…");
+      const file = await this.#hold(chosen, signal);
       const modified = String(Math.floor(Math.min(file.lastModified, Date.now()) / 1000));
       const before = await earlierDates(file, modified);
       signal.throwIfAborted();
@@ -94,6 +111,50 @@ class ImportPage {
       sayProblem(this.#output, sentence(error));
       startButton()?.remove();
       return false;
+    }
+  }
+
+  /** The preview of another file is hidden until the next one arrives. Its fields still hold the choices. */
+  #hidePreview(): void {
+    say(this.#output, "");
+    for (const region of all(REGIONS.join())) {
+      region.hidden = true;
+      if (this.#imported) region.replaceChildren();
+    }
+    this.#imported = false;
+  }
+
+  /**
+   * Puts a copy of the file into the picker. A browser can no longer read a file that has changed on the disk, and
+   * reports no change if the same path is chosen again.
+   */
+  async #hold(chosen: File, signal: AbortSignal): Promise<File> {
+    if (chosen === this.#copy) return chosen;
+
+    const content = chosen.size > MAX_FILE_BYTES ? undefined : await chosen.arrayBuffer().catch(() => undefined);
+    signal.throwIfAborted();
+    if (!content) {
+      this.picker.value = "";
+      if (chosen.size > MAX_FILE_BYTES) throw new Error("the file is larger than 16 MiB; use stemectl import for it");
+      throw new Error("the browser cannot read the file; choose it again");
+    }
+
+    this.#copy = new File([content], chosen.name, { type: chosen.type, lastModified: chosen.lastModified });
+    const transfer = new DataTransfer();
+    transfer.items.add(this.#copy);
+    this.picker.files = transfer.files;
+    return this.#copy;
+  }
+
+  /** Saves the node's answer to the form as a file. A problem is said here, so that the form stays. */
+  async #download(path: string): Promise<void> {
+    try {
+      const response = await post(path, new FormData(this.form));
+      const download = /filename="(.+)"/.exec(response.headers.get("Content-Disposition") ?? "")?.[1] ?? "";
+      const href = URL.createObjectURL(await response.blob());
+      Object.assign(document.createElement("a"), { href, download }).click();
+    } catch (error) {
+      sayProblem(this.#output, sentence(error));
     }
   }
 
@@ -152,6 +213,7 @@ class ImportPage {
     if (error) {
       throw new Error(`stopped after ${counts(summary)}. ${sentence(error)} Importing again adds only what is missing`);
     }
+    this.#imported = true;
     say(this.#output, `${counts(summary)}. `);
     if (summary.outdated) {
       this.#output?.append(

@@ -93,6 +93,7 @@ class EvidencePanel {
     link.ariaCurrent = "true";
     this.panel.showPopover();
     this.panel.focus({ preventScroll: true });
+    link.scrollIntoView({ block: "nearest", inline: "nearest" }); // the panel has taken room from the table
   }
 
   #onClose(): void {

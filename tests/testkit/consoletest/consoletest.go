@@ -12,7 +12,6 @@ import (
 	"maps"
 	"mime/multipart"
 	"net/http"
-	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/importer"
@@ -35,16 +34,11 @@ type Result struct {
 	Remarks []string
 }
 
-// Run previews, signs and stores the table.
+// Run signs and stores the table.
 func (u Upload) Run() (Result, error) {
-	digest, err := u.headerDigest()
-	if err != nil {
-		return Result{}, err
-	}
-
 	keys := map[string]any{"agents": map[string]assertion.AgentID{u.Fields["source"]: assertion.AgentOf(u.Key)}}
 	fields := maps.Clone(u.Fields)
-	fields["header"] = digest
+	fields["state"] = "" // as after a preview that has proposed nothing
 	answer, err := u.postSigned("/console/import/prepare", fields, keys, nil)
 	if err != nil {
 		return Result{}, err
@@ -74,21 +68,6 @@ func (u Upload) Run() (Result, error) {
 		return Result{}, err
 	}
 	return u.follow(answer)
-}
-
-// headerDigest returns the hidden field by which the console knows that its proposal for a file has been seen.
-func (u Upload) headerDigest() (string, error) {
-	page, err := u.postForm("/console/import", nil, map[string]string{"file": u.File})
-	if err != nil {
-		return "", err
-	}
-
-	_, rest, _ := strings.Cut(string(page), `name="header" value="`)
-	digest, _, _ := strings.Cut(rest, `"`)
-	if digest == "" {
-		return "", fmt.Errorf("the preview has no digest of the header:\n%s", page)
-	}
-	return digest, nil
 }
 
 // follow reads the lines that answer a run, and signs and stores the steps among them.

@@ -226,6 +226,55 @@ test("a choice about an ambiguous file is ticked, and its claims are retracted w
   assert.deepEqual(await site.values("M2"), []);
 });
 
+test("a corrected file is chosen again, a typed source brings the button, and refusals download twice", async (t) => {
+  const visitor = await site.visitor(t);
+  const { page } = visitor;
+  await visitor.makeKey();
+  const path = join(folder, "cabins.csv");
+  const rows = "cabin,beds,warden\nSüd,4,Al\nNord,many,Bo\n";
+  const save = async (text: string, encoding: BufferEncoding) => {
+    writeFileSync(path, text, encoding);
+    await page.setInputFiles("[name=file]", path);
+  };
+
+  await visitor.open("/console/import");
+  await save(rows, "latin1");
+  await visitor.sees("[role=alert]", "save the file as UTF-8");
+  await save(rows, "utf8");
+  await visitor.sees("#import-claims", "Süd");
+  await page.locator("[name=source]").pressSequentially("cabin list");
+  await visitor.sees("[data-import-start]", "4 claims");
+
+  await visitor.fill({ "type:warden": "skip", "type:beds": "number" });
+  await visitor.sees("[data-import-start]", "1 claim");
+  for (const _ of [1, 2]) assert.match(await visitor.download("Download the 1 refusal"), /Nord,many/);
+
+  await save(rows.replace("many", "9"), "utf8");
+  await visitor.sees("[data-import-start]", "2 claims");
+  await sign(visitor, "2 created");
+  assert.deepEqual([await site.values("Nord", "beds"), await site.values("Nord", "warden")], [[9], []]);
+
+  await save("shed,tools\nS1,3\n", "utf8"); // after an import, the next file gets a new form
+  await visitor.sees("#import-claims", "S1");
+  assert.equal(await page.inputValue("[name=source]"), "");
+});
+
+test("the panel of evidence leaves its cell in sight", async (t) => {
+  for (const predicate of ["berths", "draught", "keeper", "light"]) await site.state("Far Mole", 7, { predicate });
+  for (const width of [1280, 390]) {
+    const visitor = await site.visitor(t, { viewport: { width, height: 600 } });
+    await visitor.open(address("table", { entity: "Far Mole" }));
+    const cell = visitor.page.locator("#table td > a").last();
+    await visitor.click(cell);
+    await visitor.sees("#cell-panel", "Admiralty chart");
+    const isOnTop = (link: Element) => {
+      const { x, y, width, height } = link.getBoundingClientRect();
+      return link.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+    };
+    assert.ok(await cell.evaluate(isOnTop), `in a window of ${width} px`);
+  }
+});
+
 test("a claim that does not count says so", async (t) => {
   const visitor = await site.visitor(t);
   await visitor.makeKey();

@@ -1,0 +1,55 @@
+package console
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/stemedb/stemedb/importer"
+)
+
+// This file says in the console's words what the importer advises for stemectl.
+
+// recipeLabel names the control that takes those keys of a mapping which have none of their own.
+const recipeLabel = "Computed columns and rows to skip"
+
+// controlsByFlag are the labels of the controls that stand for the flags of stemectl import.
+var controlsByFlag = map[string]string{
+	"--allow-removals": "Allow removals", "--allow-earlier": "Allow an earlier date", "--allow-cut-off": "Allow a short last line",
+	"--prune": "Prune", "--keep-absent-sources": "Let the sources keep their claims", "--skip": recipeLabel,
+	"--take-over": "Take over", "--timestamp": "Date of all rows", "--confidence": "Confidence of all rows", "--rows": "Path to the rows",
+	"--rows-as-list": "Rows as list", "--keep-last": "Let the last row count", "--format": "Format", "--encoding": "Encoding",
+	"--separator": "Separator", "--quotes": "Quotes",
+	"--unescape": "Unescape", "--header-row": "Header row", "--last-row": "Last row", "--column-names": "Column names",
+	"--sheet": "Sheet", "--member": "Member", "--date-format": "Date format", "--timezone": "Time zone", "--decimal-mark": "Decimal mark",
+	"--missing": "Marks for missing", "--object-type": "Type", "--valid-from-column": "Valid from column",
+	"--edition": "Replace the previous edition", "--valid-from": "Valid from", "--valid-until": "Valid until",
+}
+
+var browserTerms = strings.NewReplacer(
+	"in this keyring", "in this browser",
+	"use the keyring of", "use the browser or the keyring of",
+	", or put that key into STEMEDB_SIGNING_KEY", "",
+	` or "keep_absent_sources: true" in the mapping`, "",
+	"run the command again", "import the file again",
+	"or unset them", "or retract them",
+	"--short-years", "short_years under “"+recipeLabel+"”",
+	"--null-pattern", "null_pattern",
+	"--normalize", "normalize under “"+recipeLabel+"”, for a computed column",
+)
+
+var flagPattern = regexp.MustCompile(`\B--[a-z-]+`)
+
+// Worded names the form's controls where a message of the importer names flags.
+func (*importForm) Worded(message string) string {
+	return flagPattern.ReplaceAllStringFunc(browserTerms.Replace(message), func(flag string) string {
+		if label, ok := controlsByFlag[flag]; ok {
+			return "“" + label + "”"
+		}
+		return flag
+	})
+}
+
+// obstacle is the reason in the error of an import that has not begun.
+func obstacle(err error) string {
+	return strings.ReplaceAll(err.Error(), importer.ErrNoEdition.Error()+": ", "")
+}
