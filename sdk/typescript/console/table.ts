@@ -59,6 +59,8 @@ async function fetchEvidence(link: HTMLAnchorElement): Promise<HTMLElement | nul
 class EvidencePanel {
   /** The cell that was selected last, whose evidence may still be on its way. */
   #selected?: HTMLAnchorElement;
+  /** How the page has moved for the panel. Closing that moves it back, unless the visitor has scrolled since. */
+  #scrolled?: { from: number; to: number };
 
   constructor(
     private readonly table: HTMLElement,
@@ -93,10 +95,23 @@ class EvidencePanel {
     link.ariaCurrent = "true";
     this.panel.showPopover();
     this.panel.focus({ preventScroll: true });
-    link.scrollIntoView({ block: "nearest", inline: "nearest" }); // the panel has taken room from the table
+    this.#keepInSight(link);
+  }
+
+  /** The panel takes room beside the table or, on a phone, below it. Nothing moves unless the cell would be hidden. */
+  #keepInSight(link: HTMLElement): void {
+    link.scrollIntoView({ block: "nearest", inline: "nearest" });
+
+    const { top } = this.panel.getBoundingClientRect();
+    const covered = link.getBoundingClientRect().bottom - top;
+    const from = scrollY;
+    if (top > 0 && covered > 0) scrollBy(0, covered);
+    this.#scrolled = { from, to: scrollY };
   }
 
   #onClose(): void {
+    if (this.#scrolled?.to === scrollY) scrollTo(scrollX, this.#scrolled.from);
+
     const link = this.table.querySelector<HTMLElement>("[aria-current]");
     link?.removeAttribute("aria-current");
     if (this.panel.contains(document.activeElement)) link?.focus({ preventScroll: true });
