@@ -67,8 +67,12 @@ func checkSchemasRoute() route {
 	})
 }
 
+// maxChecked is how many schemas or sources one check may name, which is about what its body can hold of real ones.
+const maxChecked = 100_000
+
 func parseSchemaCheck(c *call) (req v1.SchemaCheckRequest) {
-	if err := strictBodyWithin(c, v1.MaxBatchBytes, &req); err != nil {
+	limits := []listLimit{{"schemas", maxChecked, assertion.CodeInvalidField}, {"except_sources", maxChecked, assertion.CodeInvalidField}}
+	if err := strictBodyWithin(c, v1.MaxBatchBytes, &req, limits...); err != nil {
 		c.query.err = err
 		return req
 	}
