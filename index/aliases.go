@@ -198,6 +198,12 @@ func (v *View) AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion
 	return allEntries[*assertion.Alias](v, aliasHistoryPrefix(a))
 }
 
+// IsLoadedAlias reports whether the newest record of an alias is one that a load has published.
+func (v *View) IsLoadedAlias(a *assertion.Alias) (bool, error) {
+	newest, found, err := v.latest(aliasHistoryPrefix(a))
+	return found && newest.Commit.Offset >= sliceOffset, err
+}
+
 // aliasHistoryPrefix begins the lookups of all records that set or remove an alias.
 func aliasHistoryPrefix(a *assertion.Alias) []byte {
 	if a.Predicate != "" {

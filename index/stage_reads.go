@@ -173,7 +173,9 @@ func (v *View) compareMade(made *cluster.ImportRecord, history []byte) error {
 	if err != nil {
 		return err
 	}
-	made.Changed = !saysSame(newest.Entry, made.Entry, true)
+
+	takenOver := made.Entry.Kind() == assertion.KindAlias && newest.Commit.Offset < sliceOffset // it was set by hand since
+	made.Changed = takenOver || !saysSame(newest.Entry, made.Entry, true)
 	return walkBackwards(v, history, &made.Commit.Position, func(before recordedEntry) (bool, error) {
 		if p, ok := before.Entry.(*assertion.Schema); ok && !p.Removed {
 			made.Before = p.InForce()

@@ -156,6 +156,9 @@ func (w *write) validateAndPut(entry assertion.Entry) (*v1.AssertResponse, error
 	if description, ok := entry.(*assertion.Schema); ok {
 		return w.describe(description)
 	}
+	if alias, ok := entry.(*assertion.Alias); ok {
+		return w.setAlias(alias)
+	}
 	return w.put(entry)
 }
 

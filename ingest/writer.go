@@ -42,6 +42,8 @@ type View interface {
 	LastSettlements(subjects, predicates []string, before assertion.Position) ([]assertion.Recorded[*assertion.Settlement], error)
 	// AliasHistory returns every record that has set or removed an alias, oldest first.
 	AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion.Alias], error)
+	// IsLoadedAlias reports whether the newest of them is one that a load has published.
+	IsLoadedAlias(a *assertion.Alias) (bool, error)
 	// ChangedSince returns the questions of some claims on which their signers' statements have changed after a log index,
 	// and whether anything was erased since. For the index 0 they are those on which a signer has a claim.
 	ChangedSince(claims []*assertion.Assertion, index uint64, scope string) (changed []assertion.Question, erased bool, err error)

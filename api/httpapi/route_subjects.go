@@ -94,7 +94,7 @@ func joinNamesRoute() route {
 		id: "alias", tag: tagKnowledge, summary: "Join two names of one entity",
 		description: "Questions are read under all names of their subject, and values with either name are equal. A warning says if that " +
 			"affects several predicates, or both values and subjects. With `predicate`, the alias only makes two values of that predicate equal. With `removed` the alias is taken back, and " +
-			"`still_joined_by` says if others still join the names.",
+			"`still_joined_by` says if others still join the names. Repeating an alias that a load has made keeps it from being ended by a later one.",
 		body:  entryBody("AliasContent", `{"alias": "Ozempic", "canonical": "Semaglutide"}`),
 		codes: []string{assertion.CodeAliasInvalid, v1.CodeFormatTooLow},
 	})

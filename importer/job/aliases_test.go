@@ -156,3 +156,18 @@ func TestAnAliasThatAnUndoBringsBackIsTheJobsAgain(t *testing.T) {
 	s.load(sources + aliasJob("a>W"))
 	s.equal("the aliases after the next load", s.aliases(), []string{"a>W"})
 }
+
+func TestAnAliasThatAPersonRepeatsStays(t *testing.T) {
+	s := newSite(t)
+	sources := "sources:\n" + s.source("survey", "W,41", "")
+	s.load(sources + aliasJob("a>W b>W c>W"))
+	s.setAlias("b", "W")
+
+	s.load(sources + aliasJob("a>W"))
+	s.equal("the aliases after the next load", s.aliases(), []string{"a>W", "b>W"})
+
+	report := s.load(sources + aliasJob("a>W d>W e>W"))
+	s.setAlias("d", "W")
+	s.done(importer.Undo(t.Context(), s.admin, *report.Import, nil, true))
+	s.equal("the aliases after an undo", s.aliases(), []string{"a>W", "b>W", "d>W"})
+}
