@@ -300,6 +300,55 @@ func (r *historyReader) findOlder(than *timeline.Entry, list, end []byte, pick f
 	return entryAt(than.Speaker, than.Value, o), nil
 }
 
+// Entries implements timeline.Store. It reads two keys for each claim, and decodes none.
+func (r *historyReader) Entries() (entries []timeline.Entry, err error) {
+	for speaker := range r.speakers {
+		entries, err = r.appendEntriesOf(entries, speaker)
+		if err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(entries, func(a, b timeline.Entry) int { return a.Position.Compare(b.Position) })
+
+	for i, e := range entries {
+		cosigned := i > 0 && entries[i-1].Position == e.Position
+		if cosigned || e.Position.Offset >= sliceOffset {
+			return nil, timeline.ErrNeedsAllClaims
+		}
+	}
+
+	stored := 0
+	err = r.view.db.walkGroups(r.view.snapshot, key(spaceQuestion, question(r.asked.Subject, r.asked.Predicate)), orderLen, func(_, _ []byte) (bool, error) {
+		stored++
+		return false, nil
+	})
+	if err == nil && stored != len(entries) {
+		err = timeline.ErrNeedsAllClaims
+	}
+	return entries, err
+}
+
+// appendEntriesOf appends the statements of a speaker, and their repetitions.
+func (r *historyReader) appendEntriesOf(entries []timeline.Entry, speaker int) ([]timeline.Entry, error) {
+	for n := 0; ; n++ {
+		statement, err := r.Statement(speaker, n)
+		if err != nil {
+			return nil, err
+		}
+		if statement == nil {
+			break
+		}
+		entries = append(entries, *statement)
+	}
+
+	list := r.speakers[speaker].key(supportEarlier)
+	err := r.view.db.walkGroups(r.view.snapshot, list, len(valueID{})+orderLen, func(k, _ []byte) (bool, error) {
+		entries = append(entries, *entryAt(speaker, valueID(k[len(list):]), orderKey(k[len(k)-orderLen:])))
+		return false, nil
+	})
+	return entries, err
+}
+
 // Load implements timeline.Store.
 func (r *historyReader) Load(e *timeline.Entry) (*assertion.Claim, error) {
 	return r.view.load(newSeq(e.Position))

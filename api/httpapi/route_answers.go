@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
@@ -31,12 +32,12 @@ func parseAnswer(c *call) query.AnswerRequest {
 
 func answerWithSince(r query.Reader, req query.AnswerRequest) (*v1.AnswerResponse, error) {
 	out, err := label.Answer(r, req)
-	if err != nil || !req.Since {
+	if err != nil || !req.Since || out.Answer.Verdict == v1.VerdictNone {
 		return out, err
 	}
 
 	var since history.Since
-	since.WantAnswer(&out.Answer)
+	since.Want(&out.Answer.Held, assertion.Question{Subject: out.Answer.Subject, Predicate: out.Answer.Predicate})
 	return out, since.Fill(r, req.Ask, req.Lens)
 }
 

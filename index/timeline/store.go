@@ -32,6 +32,9 @@ type Store interface {
 	Before(e *Entry) (*Entry, error)
 	// OldestAfter returns the oldest repetition that is older than a claim, but later than a timestamp.
 	OldestAfter(e *Entry, timestamp uint64) (*Entry, error)
+	// Entries returns all claims in log order. The error is ErrNeedsAllClaims if the question has one that this cannot
+	// describe: a hidden or a qualified one, one with several signers, or one that was published later than it was stored.
+	Entries() ([]Entry, error)
 	// Load reads a claim.
 	Load(e *Entry) (*assertion.Claim, error)
 	// WithFindings returns the newest claims in which the content defence found something, for the values of some claims.

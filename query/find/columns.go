@@ -7,9 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/history"
 )
 
 // Columns knows which of the names in a request are predicates, and which are hops. Once all are added, it is safe for
@@ -135,6 +138,28 @@ func (c *Columns) ToTest(r query.Reader, subject, name string) (Tested, error) {
 		return hop.toTest(r, c.request.About(subject, hop.Reference), c.request.Lens)
 	}
 	return ToTest(r, c.request.About(subject, name), c.request.Lens)
+}
+
+// WantSince makes since set the time of a subject's cell. That of a hop depends on every name that is tried as a target,
+// since the cell has also changed when one of them lost its answer.
+func (c *Columns) WantSince(r query.Reader, since *history.Since, held *v1.Held, subject, name string) error {
+	hop := c.hops[name]
+	if hop == nil {
+		since.Want(held, assertion.Question{Subject: subject, Predicate: name})
+		return nil
+	}
+
+	var targets []assertion.Question
+	noting := func(a query.Ask, l lens.Lens) (query.QuestionInput, *lens.Resolution, error) {
+		targets = append(targets, assertion.Question{Subject: a.Filter.Subject, Predicate: a.Filter.Predicate})
+		return r.ResolveValues(a, l)
+	}
+	if _, err := hop.Reach(r, c.request.Ask, c.request.Lens, noting, subject); err != nil {
+		return err
+	}
+
+	since.WantHop(held, assertion.Question{Subject: subject, Predicate: hop.Reference}, targets)
+	return r.Step()
 }
 
 // hasClaimsUnder reports whether a predicate has a claim on an entity with the prefix of an Ask, whatever its other filters.

@@ -75,7 +75,7 @@ func Find(r query.Reader, f FindRequest) (*v1.FindResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := addSince(r, f, out.Matches); err != nil {
+	if err := addSince(r, selection.Columns, out.Matches); err != nil {
 		return nil, err
 	}
 
@@ -117,7 +117,8 @@ func answersOf(r query.Reader, columns *Columns, subject string, names []string)
 }
 
 // addSince says since when the answers of some matches have held, if the request asks for that.
-func addSince(r query.Reader, f FindRequest, matches []v1.FindMatch) error {
+func addSince(r query.Reader, columns *Columns, matches []v1.FindMatch) error {
+	f := columns.request
 	if !f.Since {
 		return nil
 	}
@@ -125,7 +126,14 @@ func addSince(r query.Reader, f FindRequest, matches []v1.FindMatch) error {
 	var since history.Since
 	for _, match := range matches {
 		for i := range match.Answers {
-			since.WantAnswer(&match.Answers[i])
+			a := &match.Answers[i]
+			if a.Verdict == v1.VerdictNone {
+				continue
+			}
+
+			if err := columns.WantSince(r, &since, &a.Held, a.Subject, a.Predicate); err != nil {
+				return err
+			}
 		}
 	}
 	return since.Fill(r, f.Ask, f.Lens)

@@ -89,6 +89,7 @@ func (h *History) answer(i int, known Moment, at uint64) (*Answer, error) {
 
 	a.question, a.judgement, a.Taken = q, resolution.Judgement, q.Taken(resolution.Judgement)
 	if h.req.valuesOnly {
+		h.readsMore = h.readsMore || !a.readsOnlyClaims()
 		return a, nil
 	}
 
@@ -98,6 +99,9 @@ func (h *History) answer(i int, known Moment, at uint64) (*Answer, error) {
 	}
 	if a.Answer.Unlisted > 0 && h.forgetsFrom != (Moment{}) && h.forgetsFrom.compare(known) <= 0 {
 		a.Answer.UnlistedAtLeast = true
+	}
+	if a.Answer.Verdict == v1.VerdictNone && q.Elsewhen > 0 { // the lens would count only those that it was given
+		a.Answer.Reason = "No claim holds at this time."
 	}
 	return a, nil
 }
@@ -122,7 +126,7 @@ func (v *neededClaims) Claims(f assertion.Filter, most, scan int) (claims []*ass
 
 	names := assertion.Question{Subject: f.Subject, Predicate: f.Predicate}
 	var needed []assertion.Hash
-	needless := 0
+	needless := h.skipped
 	for _, c := range slices.Backward(h.claims) {
 		if c.isNeededAt(v.known) && c.names == names {
 			needed = append(needed, c.hash)

@@ -81,7 +81,11 @@ func (h *History) canPass(i int, end *Answer) bool {
 
 // readsOnlyClaims reports whether the lens does without votes, epochs and what is learnt in the background.
 func (a *Answer) readsOnlyClaims() bool {
-	return !a.question.Truncated && a.question.Lens.Needs()&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
+	return !a.question.Truncated && needsOnlyClaims(a.question.Lens)
+}
+
+func needsOnlyClaims(l lens.Lens) bool {
+	return l.Needs()&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
 }
 
 // isDecided reports whether a decision gives all values of an answer, whatever is claimed.

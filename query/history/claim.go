@@ -10,23 +10,25 @@ import (
 type style struct {
 	names                      assertion.Question
 	source, namedSource, epoch assertion.Hash
-	confidence                 float64
 	class                      assertion.SourceClass
 	stage                      assertion.Lifecycle
 	// ends says that their periods have an end.
 	ends bool
+	// tooUnsure says that the request leaves them out for their confidence.
+	tooUnsure bool
 }
 
 // claim is what a History keeps of one.
 type claim struct {
 	*style
-	hash      assertion.Hash
-	stored    assertion.Commit
-	timestamp uint64
-	signers   []assertion.AgentID
-	value     assertion.ObjectValue
-	list      string
-	period    assertion.Qualifiers
+	hash       assertion.Hash
+	confidence float64
+	stored     assertion.Commit
+	timestamp  uint64
+	signers    []assertion.AgentID
+	value      assertion.ObjectValue
+	list       string
+	period     assertion.Qualifiers
 	// shown is the moment from which on readers see it. touched is that of the last entry that has changed it, and
 	// needlessFrom that from which on no answer depends on it. Both are zero if there is none.
 	shown, touched, needlessFrom Moment
@@ -39,10 +41,10 @@ type claim struct {
 }
 
 // newClaim takes the style from those of the earlier claims if it can.
-func newClaim(c *assertion.Claim, shown Moment, styles map[style]*style) *claim {
+func newClaim(c *assertion.Claim, shown Moment, minConfidence float64, styles map[style]*style) *claim {
 	period := c.Qualifiers()
 	own := style{names: assertion.Question{Subject: c.Subject, Predicate: c.Predicate}, source: c.SourceHash, namedSource: c.NamedSource(),
-		confidence: c.Confidence, class: c.SourceClass, stage: c.Lifecycle, ends: period.Until != nil}
+		class: c.SourceClass, stage: c.Lifecycle, ends: period.Until != nil, tooUnsure: c.Confidence < minConfidence}
 	if c.Epoch != nil {
 		own.epoch = *c.Epoch
 	}
@@ -53,7 +55,7 @@ func newClaim(c *assertion.Claim, shown Moment, styles map[style]*style) *claim 
 		styles[own] = shared
 	}
 
-	kept := &claim{style: shared, hash: c.Hash, stored: c.Commit, timestamp: c.Timestamp, signers: assertion.Signers(&c.Assertion),
+	kept := &claim{style: shared, hash: c.Hash, confidence: c.Confidence, stored: c.Commit, timestamp: c.Timestamp, signers: assertion.Signers(&c.Assertion),
 		value: c.Object, list: c.List(), period: period, shown: shown,
 		complete: c.Complete(), derived: len(c.DerivedFrom) > 0, withdrawn: c.Superseded}
 

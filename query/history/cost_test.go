@@ -40,6 +40,16 @@ func TestCostOfATimelineGrowsNoFasterThanItsHistory(t *testing.T) {
 		"two values in turn":    func(f fixture, i int) { f.set(scan, fmt.Sprint("state ", i%2)) },
 		"a new value each time": func(f fixture, i int) { f.set(asserting, fmt.Sprint("state ", i)) },
 		"two rival sources":     func(f fixture, i int) { f.set([]scanner{scan, audit}[i%2], fmt.Sprint("state ", i%2)) },
+		"a lease on two values": func(f fixture, i int) { f.set(leasing, fmt.Sprint("state ", i%2)) },
+		"a lease that lapses": func(f fixture, _ int) {
+			f.set(leasing, "up")
+			f.Store.Clock += hour
+		},
+		"a confidence that wavers": func(f fixture, i int) {
+			unsure := scan
+			unsure.doubt = float64(i*7%10) / 50
+			f.set(unsure, fmt.Sprint("state ", i/3%2))
+		},
 		"against a decision": func(f fixture, i int) {
 			f.set(scan, "open")
 			if i == 0 {
@@ -133,6 +143,32 @@ func TestCostOfSinceIsTenAnswersForACellAndOnePassForAPage(t *testing.T) {
 			if inAnswers > 10 {
 				t.Errorf("%s: beside one pass, a cell takes the %s of %.1f answers", name, u, inAnswers)
 			}
+		}
+	}
+}
+
+// The keys of the repetitions are still read, but a key costs far less than its claim.
+func TestCostOfSinceDecodesNoRepetitions(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
+	const scans = 600
+	stories := map[string]func(f fixture, i int){
+		"one value":    func(f fixture, _ int) { f.set(scan, "open") },
+		"a change":     func(f fixture, i int) { f.set(scan, []string{"open", "fixed"}[2*i/scans]) },
+		"two scanners": func(f fixture, i int) { f.set([]scanner{scan, audit}[i%2], []string{"open", "fixed"}[2*i/scans]) },
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(stories)) {
+		f := newFixture(t)
+		for i := range scans {
+			stories[name](f, i)
+		}
+
+		asked := []assertion.Question{stateOf("a")}
+		since, answer := f.measure(func() { f.sinceOf(asked...) }), f.measure(func() { f.answerAll(asked) })
+		inAnswers := since[costs.Allocations] / answer[costs.Allocations]
+		t.Logf("cost: since, %s in %d scans: the allocations of %.1f answers", name, scans, inAnswers)
+		if inAnswers > 10 {
+			t.Errorf("%s: it takes the allocations of %.1f answers", name, inAnswers)
 		}
 	}
 }

@@ -9,6 +9,8 @@
 //     the same throughout, so the run takes one answer (back.go).
 //   - An answer is weighed from the few claims that it can depend on, and not from all earlier ones (series.go).
 //
+// The time since which an answer has held needs only values, so most repetitions are not even read for it (repetitions.go).
+//
 // # What it owns
 //
 //   - Reading the claims of some questions once, and picking their other entries from one pass over the log (load.go).
@@ -16,7 +18,8 @@
 //
 // # Invariants
 //
-//   - An answer at a moment is that of known_at, except that it may count fewer of the earlier values that it does not list.
+//   - An answer at a moment is that of known_at, except that it may count fewer of the earlier values that it does not list,
+//     and does not count the claims that hold at other times.
 //   - Passing over moments changes no result. A new rule in package lens by which a repetition can change an answer, or
 //     that reads older claims, must be known here. A seeded test compares every result with a plain loop over known_at.
 //

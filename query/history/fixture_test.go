@@ -40,6 +40,8 @@ type scanner struct {
 	lease uint64
 	// incomplete makes it assert values instead of setting them.
 	incomplete bool
+	// doubt is taken off its confidence.
+	doubt float64
 }
 
 var (
@@ -63,6 +65,7 @@ func (s scanner) claims(subject string, at uint64, values ...string) (claims []*
 
 		a := querytest.Rent(subject, 0, s.name, at)
 		a.Predicate, a.Object, a.SourceClass, a.Signatures = "state", assertion.Text(value), s.class, nil
+		a.Confidence -= s.doubt
 		if len(marks) > 0 {
 			a.SourceMetadata, _ = json.Marshal(marks)
 		}
@@ -85,6 +88,16 @@ func (f fixture) set(s scanner, values ...string) uint64 {
 	return f.write(entriesOf(s.claims("a", f.Store.Clock, values...))...)
 }
 
+// rescan sets one state so often that the repetitions are worth skipping, and returns the first time.
+func (f fixture) rescan(s scanner, value string) uint64 {
+	f.Helper()
+	first := f.Store.Clock
+	for range 40 {
+		f.set(s, value)
+	}
+	return first
+}
+
 func (f fixture) settle(subject, value string) uint64 {
 	f.Helper()
 	return f.write(f.WithBasis(&assertion.Settlement{Subject: subject, Predicate: "state", Value: new(assertion.Text(value)), Reason: "a review"}))
@@ -98,7 +111,7 @@ func (f fixture) sinceOf(questions ...assertion.Question) []v1.Held {
 		var since history.Since
 		held := make([]v1.Held, len(questions))
 		for i, q := range questions {
-			since.Want(&held[i], q, nil)
+			since.Want(&held[i], q)
 		}
 		return held, since.Fill(r, a, query.ParsedDefaultLens)
 	}, query.Ask{Aliases: true})

@@ -31,6 +31,8 @@ type Request struct {
 	From, To uint64
 	// valuesOnly says that the caller compares nothing but the values of answers.
 	valuesOnly bool
+	// skipsRepetitions lets such a caller do without some claims, as repetitions.go explains.
+	skipsRepetitions bool
 }
 
 // History is the past of one question. Close it before the view of its Reader.
@@ -45,6 +47,9 @@ type History struct {
 	aliases              []assertion.Recorded[*assertion.Alias]
 	// claims are all under those names, whatever has become of them, the oldest first.
 	claims []*claim
+	// skipped counts the repetitions that are not among them, and mayGuess says that those may differ widely in confidence.
+	skipped  int
+	mayGuess bool
 	// originals are the claims that they are derived from, or whose stage they change.
 	originals map[assertion.Hash]bool
 	traits
@@ -65,12 +70,18 @@ type traits struct {
 	// many and changes are as in its schema.
 	many, changes  bool
 	decided, lists bool
+	// expired says that it has a horizon.
+	expired bool
+	// keysChanged says that a signing key that it may depend on was rotated or revoked.
+	keysChanged bool
+	// readsMore says that one of the answers so far has depended on more than claims, such as on votes.
+	readsMore bool
 }
 
 // Load reads the history of the question of a request.
 func Load(r query.Reader, req Request) (*History, error) {
 	asked := assertion.Question{Subject: req.Filter.Subject, Predicate: req.Filter.Predicate}
-	histories, err := loadSome(r, req, []assertion.Question{asked})
+	histories, err := loadSome(r, req, []question{{Question: asked}})
 	if err != nil {
 		return nil, err
 	}

@@ -31,7 +31,7 @@ type draft struct {
 }
 
 // loadSome reads the first of some questions, and as many further ones as fit into memory beside it.
-func loadSome(r query.Reader, req Request, questions []assertion.Question) (drafts []*draft, _ error) {
+func loadSome(r query.Reader, req Request, questions []question) (drafts []*draft, _ error) {
 	for held := 0; len(drafts) < len(questions) && held < v1.MaxScannedClaims; {
 		q := questions[len(drafts)]
 		req.Ask = req.About(q.Subject, q.Predicate)
@@ -76,10 +76,12 @@ func (d *draft) readPresentNames() (err error) {
 		return err
 	}
 
-	predicates, _, err := d.r.PredicateNames(asked.Predicate)
+	predicates, schema, err := d.r.PredicateNames(asked.Predicate)
 	if err != nil {
 		return err
 	}
+
+	d.many, d.changes = assertion.ManyValued(asked.Predicate, schema), schema != nil && schema.Changes
 	return d.readClaims(query.Union([]string{asked.Predicate}, predicates))
 }
 
@@ -168,6 +170,11 @@ func (d *draft) readClaimsUnder(names assertion.Question, most int, styles map[s
 		return err
 	}
 	d.add(event{Moment: Moment{At: horizon.KnownAt}})
+	d.expired = d.expired || horizon.KnownAt != 0
+
+	if read, err := d.readWithoutRepetitions(names, most, styles); read || err != nil {
+		return err
+	}
 
 	anyState := assertion.Filter{Subject: names.Subject, Predicate: names.Predicate,
 		Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Quarantined: true, Transitions: true, Void: true}
@@ -186,7 +193,7 @@ func (d *draft) addClaim(c *assertion.Claim, styles map[style]*style) error {
 	if err != nil {
 		return err
 	}
-	d.claims = append(d.claims, newClaim(c, Moment{shown.At, shown.Index}, styles))
+	d.claims = append(d.claims, newClaim(c, Moment{shown.At, shown.Index}, d.req.Filter.MinConfidence, styles))
 
 	if len(c.DerivedFrom) == 0 && !c.Transition() {
 		return nil

@@ -73,7 +73,7 @@ func (h *History) Causes(a *Answer) (positions []assertion.Position) {
 // finish works out the moments.
 func (d *draft) finish() (*History, error) {
 	slices.SortFunc(d.claims, oldestFirst)
-	d.many = slices.ContainsFunc(d.predicates, func(name string) bool { return assertion.ManyValued(name, nil) })
+	d.many = d.many || slices.ContainsFunc(d.predicates, func(name string) bool { return assertion.ManyValued(name, nil) })
 	d.lists = slices.ContainsFunc(d.claims, func(c *claim) bool { return c.list != "" })
 
 	entries := d.newEntryReader()
@@ -84,6 +84,7 @@ func (d *draft) finish() (*History, error) {
 		return nil, err
 	}
 	d.addClaims(entries)
+	d.keysChanged = entries.lastKeyChange != Moment{}
 
 	d.events = append(d.events, event{Moment: Moment{At: d.req.From}})
 	slices.SortFunc(d.events, func(a, b event) int { return a.compare(b.Moment) })
@@ -136,13 +137,18 @@ func (d *draft) namesOfValues(decided []assertion.ObjectValue) (names []string) 
 	}
 
 	for _, v := range values {
-		reference, _ := v.Reference()
-		text, _ := v.Text()
-		if name := cmp.Or(reference, text); name != "" && len(name) <= assertion.MaxNameBytes {
+		if name := nameIn(v); name != "" && len(name) <= assertion.MaxNameBytes {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// nameIn returns a reference or a text, and "" for any other value.
+func nameIn(v assertion.ObjectValue) string {
+	reference, _ := v.Reference()
+	text, _ := v.Text()
+	return cmp.Or(reference, text)
 }
 
 // idleNames returns the other names of the subject that bring nothing to the question: they have no claim on it, and

@@ -31,10 +31,15 @@ type rescans struct {
 	values   []string
 	// A scanner changes its mind once in about steady scans.
 	steady int
+	// doubts are those from which each scan draws.
+	doubts []float64
+	// agree makes the scanners take over what one of them has found.
+	agree bool
 }
 
-// writeRandomHistory mixes long runs of rescans with everything else that can happen.
-func writeRandomHistory(t *testing.T, seed uint64) fixture {
+// writeRandomHistory mixes long runs of rescans with everything else that can happen. In a steady one, the scanners
+// mostly agree, on single values without leases, so that their repetitions can be skipped.
+func writeRandomHistory(t *testing.T, seed uint64, steady bool) fixture {
 	f := newFixture(t)
 	s := rescans{driver: historytest.Of(f.Fixture), said: map[string][]string{}, editions: map[string][]*assertion.Assertion{}}
 	s.History = kindtest.NewHistory(t, s.driver, kindtest.Seeded(seed), kindtest.Profile{
@@ -61,6 +66,14 @@ func writeRandomHistory(t *testing.T, seed uint64) fixture {
 	}
 
 	calm, pause, inEditions := kindtest.Pick(s.Random, 2, 6, 30), kindtest.Pick[uint64](s.Random, 10, 10, 9*day), s.Random.OneIn(3)
+	s.doubts = kindtest.Pick(s.Random, []float64{0}, []float64{0}, []float64{0, 0.1, 0.2}, []float64{0, 0, 0.7})
+	if steady {
+		s.steady, s.agree, calm, inEditions = 25, true, 30, false
+		for i := range s.scanners {
+			s.scanners[i].lease = 0
+		}
+	}
+
 	for range 90 {
 		s.driver.Tick = kindtest.Pick(s.Random, 0, 1, 3, pause, pause)
 		by := kindtest.Pick(s.Random, s.scanners...)
@@ -81,11 +94,16 @@ func writeRandomHistory(t *testing.T, seed uint64) fixture {
 
 // next returns the claims of a scanner's next scan, and whether it has drawn their values anew.
 func (s *rescans) next(by scanner) (claims []*assertion.Assertion, anew bool) {
-	anew = s.said[by.name] == nil || s.Random.OneIn(s.steady)
+	finder := by.name
+	if s.agree {
+		finder = ""
+	}
+
+	anew = s.said[finder] == nil || s.Random.OneIn(s.steady)
 	if anew {
-		s.said[by.name] = []string{kindtest.Pick(s.Random, s.values...)}
-		if other := kindtest.Pick(s.Random, s.values...); s.Random.OneIn(6) && other != s.said[by.name][0] {
-			s.said[by.name] = append(s.said[by.name], other)
+		s.said[finder] = []string{kindtest.Pick(s.Random, s.values...)}
+		if other := kindtest.Pick(s.Random, s.values...); !s.agree && s.Random.OneIn(6) && other != s.said[finder][0] {
+			s.said[finder] = append(s.said[finder], other)
 		}
 	}
 
@@ -93,8 +111,9 @@ func (s *rescans) next(by scanner) (claims []*assertion.Assertion, anew bool) {
 	if s.Random.OneIn(25) {
 		subject = "b/2"
 	}
-	s.Note("at %d, %+v gives %s the state %q", s.driver.Log.Clock-querytest.Now, by, subject, s.said[by.name])
-	return by.claims(subject, s.driver.Log.Clock, s.said[by.name]...), anew
+	by.doubt = kindtest.Pick(s.Random, s.doubts...)
+	s.Note("at %d, %+v gives %s the state %q", s.driver.Log.Clock-querytest.Now, by, subject, s.said[finder])
+	return by.claims(subject, s.driver.Log.Clock, s.said[finder]...), anew
 }
 
 func (s *rescans) rescan(by scanner) {
@@ -122,22 +141,28 @@ func (s *rescans) load(by scanner) {
 
 func TestInRandomHistories(t *testing.T) {
 	suite.NoRace(t, suite.ManyInputs)
-	kindtest.EachSeed(t, 8, func(t *testing.T, seed uint64) {
-		f := writeRandomHistory(t, seed)
+	kindtest.EachSeed(t, 12, func(t *testing.T, seed uint64) {
+		f := writeRandomHistory(t, seed, seed%3 == 2)
+		if seed%3 == 0 {
+			f.checkShortcuts(stateOf("b/1"), 0.75)
+		}
+
 		for _, scope := range []string{"", "b/"} {
 			f.Options.Scope = scope
 			questions := []assertion.Question{stateOf("b/1"), stateOf("b/2"), {Subject: "b/1", Predicate: "status"}}
 			for i, held := range f.sinceOf(questions...) {
 				f.checkSinceByTheTimeline(questions[i], held)
 			}
-			f.checkShortcuts(questions[0])
+			f.checkShortcuts(questions[0], 0)
 		}
 	})
 }
 
 // checkShortcuts compares the changes of an answer with those that a plain loop finds, and with known_at.
-func (f fixture) checkShortcuts(q assertion.Question) {
-	quick, plain := f.changesOf(q, false), f.changesOf(q, true)
+func (f fixture) checkShortcuts(q assertion.Question, minConfidence float64) {
+	a := querytest.Ask(q.Subject, q.Predicate)
+	a.Filter.MinConfidence = minConfidence
+	quick, plain := f.changesOf(a, false), f.changesOf(a, true)
 	for i := range max(len(quick), len(plain)) {
 		if i >= len(quick) || i >= len(plain) {
 			f.Fatalf("%v has %d changes, and %d without shortcuts", q, len(quick), len(plain))
@@ -159,7 +184,7 @@ func (f fixture) checkShortcuts(q assertion.Question) {
 		}
 
 		past.Options = query.Options{At: change.At, Scope: f.Options.Scope, Consistency: cluster.Consistency{KnownAt: &change.At}}
-		known := querytest.Run(&past, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask(q.Subject, q.Predicate), Lens: query.ParsedDefaultLens})
+		known := querytest.Run(&past, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: query.ParsedDefaultLens})
 		if known.Text != change.Answer.Text || known.Verdict != change.Answer.Verdict {
 			f.Fatalf("%v at %d: known_at gives %q (%s), and the history %q (%s)", q, change.At, known.Text, known.Verdict, change.Answer.Text, change.Answer.Verdict)
 		}
@@ -167,8 +192,8 @@ func (f fixture) checkShortcuts(q assertion.Question) {
 }
 
 // changesOf returns the answers that differ from the one before, newest first.
-func (f fixture) changesOf(q assertion.Question, plain bool) []v1.AnswerStep {
-	req := history.Request{Ask: querytest.Ask(q.Subject, q.Predicate), Lens: query.ParsedDefaultLens, To: f.Store.Clock - 1}
+func (f fixture) changesOf(a query.Ask, plain bool) []v1.AnswerStep {
+	req := history.Request{Ask: a, Lens: query.ParsedDefaultLens, To: f.Store.Clock - 1}
 	return querytest.Run(f.Fixture, func(r query.Reader, req history.Request) (steps []v1.AnswerStep, err error) {
 		h, err := history.Load(r, req)
 		if err != nil {
@@ -192,14 +217,31 @@ func (f fixture) changesOf(q assertion.Question, plain bool) []v1.AnswerStep {
 	}, req)
 }
 
-// checkSinceByTheTimeline goes back through the steps for as long as they have the values of the newest.
+// checkSinceByTheTimeline compares the time of an answer with its steps.
 func (f fixture) checkSinceByTheTimeline(q assertion.Question, got v1.Held) {
 	steps := f.timeline(q)
 	if len(steps) == 0 || steps[0].Answer.Verdict == v1.VerdictNone {
 		return
 	}
 
-	querytest.Run(f.Fixture, func(r query.Reader, a query.Ask) (bool, error) {
+	first, aged, known := f.beginningOf(q, steps)
+	want := v1.Held{Since: first.At}
+	if first.Cause == v1.CauseAge || first.Cause == v1.CauseHorizon {
+		want = v1.Held{SinceUnknown: first.Cause}
+	}
+	if known && got != want && !(got.SinceUnknown == v1.CauseAge && aged) {
+		f.Fatalf("%v for the scope %q: got %+v, and the timeline has %+v for %q", q, f.Options.Scope, got, want, first.Answer.Text)
+	}
+}
+
+// beginningOf goes back through some steps for as long as they have the values of the newest. aged says that ageing
+// had brought them just before that step. known is false if the steps do not tell.
+func (f fixture) beginningOf(q assertion.Question, steps []v1.AnswerStep) (first v1.AnswerStep, aged, known bool) {
+	if len(steps) == 0 {
+		return first, false, true
+	}
+
+	known = querytest.Run(f.Fixture, func(r query.Reader, a query.Ask) (bool, error) {
 		rules, _, err := r.RulesOf(a, []string{q.Subject})
 		if err != nil {
 			return false, err
@@ -209,7 +251,7 @@ func (f fixture) checkSinceByTheTimeline(q assertion.Question, got v1.Held) {
 			rules.Description.Tolerance = ""
 		}
 
-		in, first := lens.Input{Rules: rules}, 0
+		in := lens.Input{Rules: rules}
 		for i := range steps {
 			values, ok := takenFrom(r, a, &steps[i])
 			present, _ := takenFrom(r, a, &steps[0])
@@ -221,18 +263,13 @@ func (f fixture) checkSinceByTheTimeline(q assertion.Question, got v1.Held) {
 			if !in.SameValues(values, present) || steps[i].Answer.Unit != steps[0].Answer.Unit && slices.ContainsFunc(values, isNumber) {
 				break
 			}
-			first = i
+			first = steps[i]
 		}
 
-		want := v1.Held{Since: steps[first].At}
-		if cause := steps[first].Cause; cause == v1.CauseAge || cause == v1.CauseHorizon {
-			want = v1.Held{SinceUnknown: cause}
-		}
-		if got != want && !(got.SinceUnknown == v1.CauseAge && f.hadValueBefore(a, steps[first], &in)) {
-			f.Fatalf("%v for the scope %q: got %+v, and the timeline has %+v for %q", q, f.Options.Scope, got, want, steps[first].Answer.Text)
-		}
+		aged = first.Cause != v1.CauseHorizon && f.hadValueBefore(a, first, &in)
 		return true, nil
 	}, querytest.Ask(q.Subject, q.Predicate))
+	return first, aged, known
 }
 
 // takenFrom returns the values that a table takes from a step. It reports false for a tie of lists, of which a step does

@@ -16,6 +16,7 @@ import (
 //
 // The last ones are the current value and the earlier ones. Those after them tell since when the source has given a
 // value, which decides what it overtakes on a fact that changes. Package expiry keeps claims for the same reasons.
+// A reading is also needed while it is surer than all later ones of its value, or the last of them whose period has ended.
 
 // recentValues is how many different readings of a series are kept. An answer lists ten earlier values.
 const recentValues = 13
@@ -26,6 +27,9 @@ type reading struct {
 	claims []*claim
 	// outdated is the moment from which on it is not the last reading of a recent value, or zero.
 	outdated Moment
+	// outweighed is that from which on it is not the surest either, or zero. surer is the last earlier one of its value that is surer.
+	outweighed Moment
+	surer      *reading
 	// begins says that it is the first of a series, or in none.
 	begins bool
 }
@@ -48,7 +52,7 @@ func readingsOf(claims []*claim) []reading {
 // isPlain reports whether its claims are plain, and differ only in their values.
 func (r *reading) isPlain() bool {
 	return !slices.ContainsFunc(r.claims, func(c *claim) bool {
-		return !c.plain || c.style != r.style || c.shown != r.shown || c.signers[0] != r.signers[0] ||
+		return !c.plain || c.style != r.style || c.confidence != r.confidence || c.shown != r.shown || c.signers[0] != r.signers[0] ||
 			c.list != r.list || c.complete != r.complete || c.ends && *c.period.Until != *r.period.Until
 	})
 }
@@ -104,11 +108,11 @@ func (h *History) findSeries(claims []*claim, editions []Moment) {
 
 	for i := 1; i < len(readings) && s.mayThin; i++ {
 		r, before := &readings[i], &readings[i-1]
-		if r.begins || r.ends || r.outdated == (Moment{}) || before.outdated == (Moment{}) {
+		if r.begins || r.outweighed == (Moment{}) || before.outdated == (Moment{}) {
 			continue
 		}
 		for _, c := range r.claims {
-			c.needlessFrom = latest(r.outdated, before.outdated)
+			c.needlessFrom = latest(r.outweighed, before.outdated)
 		}
 	}
 }
@@ -141,9 +145,26 @@ func (s *series) continueWith(r *reading) bool {
 		}
 	}
 
-	s.recent[same].outdated = r.shown
+	s.recent[same].outdateBy(r)
 	s.recent = slices.Delete(s.recent, same, same+1)
 	return true
+}
+
+// outdateBy notes that a later reading repeats this one, or has made its value too old to be listed.
+func (r *reading) outdateBy(later *reading) {
+	r.outdated = later.shown
+	if later.ends {
+		r.outdated = latest(later.shown, Moment{At: uint64(*later.period.Until)})
+	}
+
+	repeats := r.saysSame(later)
+	for old := r; old != nil; old = old.surer {
+		if repeats && old.confidence > later.confidence {
+			later.surer = old
+			return
+		}
+		old.outweighed = r.outdated
+	}
 }
 
 // mayForget reports whether a reading has replaced an old one for good. A source that has once agreed with a decision
@@ -156,7 +177,7 @@ func (s *series) mayForget(old, r *reading) bool {
 // noteRepetition marks a reading that says the same as one of the recent ones, if nothing else has happened in between.
 func (s *series) noteRepetition(same int, r *reading) {
 	old := s.recent[same]
-	differs := slices.ContainsFunc(s.recent[same+1:], func(other *reading) bool { return !other.saysSame(r) })
+	differs := slices.ContainsFunc(s.recent[same:], func(other *reading) bool { return !other.saysSame(r) || other.confidence != r.confidence })
 	lapsed := old.ends && *old.period.Until <= int64(r.shown.At)
 
 	next, _ := slices.BinarySearchFunc(s.editions, old.shown, Moment.compare)

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -19,29 +20,38 @@ type beginning struct {
 
 // Since finds out since when the answers of a page have had their values. Want each of them, and then call Fill.
 type Since struct {
-	questions []assertion.Question
-	known     map[assertion.Question]beginning
+	questions []question
+	known     map[question]beginning
 	wanted    []wanted
+}
+
+type question struct {
+	assertion.Question
+	// refers says that a hop follows its values.
+	refers bool
 }
 
 type wanted struct {
 	held      *v1.Held
-	questions []assertion.Question
+	questions []question
 }
 
-// Want makes Fill set the time of a cell. If that passes through a reference, it is the latest of the reference's and
-// the targets'.
-func (s *Since) Want(held *v1.Held, cell assertion.Question, via *v1.Via) {
-	if s.known == nil {
-		s.known = map[assertion.Question]beginning{}
-	}
+// Want makes Fill set the time of an answer.
+func (s *Since) Want(held *v1.Held, q assertion.Question) { s.want(held, question{Question: q}) }
 
-	questions := []assertion.Question{cell}
-	if via != nil {
-		questions[0].Predicate = via.Reference
-		for _, target := range via.Targets {
-			questions = append(questions, assertion.Question{Subject: target, Predicate: via.Predicate})
-		}
+// WantHop makes Fill set the time of a cell that passes through a reference. It is the latest of the reference's and
+// the targets'. That of a target without an answer is when it lost its last one.
+func (s *Since) WantHop(held *v1.Held, reference assertion.Question, targets []assertion.Question) {
+	questions := []question{{Question: reference, refers: true}}
+	for _, target := range targets {
+		questions = append(questions, question{Question: target})
+	}
+	s.want(held, questions...)
+}
+
+func (s *Since) want(held *v1.Held, questions ...question) {
+	if s.known == nil {
+		s.known = map[question]beginning{}
 	}
 
 	s.wanted = append(s.wanted, wanted{held, questions})
@@ -52,13 +62,6 @@ func (s *Since) Want(held *v1.Held, cell assertion.Question, via *v1.Via) {
 	}
 }
 
-// WantAnswer is Want for a whole answer, unless that has no value.
-func (s *Since) WantAnswer(a *v1.Answer) {
-	if a.Verdict != v1.VerdictNone {
-		s.Want(&a.Held, assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, a.Via)
-	}
-}
-
 // Fill sets the times that are wanted. The questions are read as the Ask says, which must have no as_of.
 func (s *Since) Fill(r query.Reader, a query.Ask, l lens.Lens) error {
 	req := Request{Ask: a, Lens: l, To: max(r.At, r.View.Applied().CommittedAt), valuesOnly: true} // the leader's clock may be ahead
@@ -66,26 +69,19 @@ func (s *Since) Fill(r query.Reader, a query.Ask, l lens.Lens) error {
 		req.To = *r.KnownAt
 	}
 
-	for left := s.questions; len(left) > 0; {
-		drafts, err := loadSome(r, req, left)
+	left := s.questions
+	for _, req.skipsRepetitions = range []bool{true, false} {
+		var err error
+		left, err = s.find(r, req, left)
 		if err != nil {
 			return err
 		}
-
-		for i, d := range drafts {
-			s.known[left[i]], err = d.beginning()
-			if err != nil {
-				return err
-			}
-			drafts[i] = nil
-		}
-		left = left[len(drafts):]
 	}
 
 	for _, w := range s.wanted {
-		var last beginning
-		for _, q := range w.questions {
-			if b := s.known[q]; b.at > last.at || b.at == last.at && last.unknown != "" || last == (beginning{}) {
+		last := s.known[w.questions[0]]
+		for _, q := range w.questions[1:] {
+			if b := s.known[q]; b.at > last.at || b.at == last.at && last.unknown != "" {
 				last = b
 			}
 		}
@@ -98,8 +94,33 @@ func (s *Since) Fill(r query.Reader, a query.Ask, l lens.Lens) error {
 	return nil
 }
 
+// find notes the beginnings of some questions. It returns those that turn out to need the repetitions which it has skipped.
+func (s *Since) find(r query.Reader, req Request, questions []question) (again []question, _ error) {
+	for len(questions) > 0 {
+		drafts, err := loadSome(r, req, questions)
+		if err != nil {
+			return nil, err
+		}
+
+		for i, d := range drafts {
+			q := questions[i]
+			s.known[q], err = d.beginning(q.refers)
+			if err != nil {
+				return nil, err
+			}
+
+			if d.needsRepetitions() {
+				again = append(again, q)
+			}
+			drafts[i] = nil
+		}
+		questions = questions[len(drafts):]
+	}
+	return again, nil
+}
+
 // beginning goes back from the last answer to a question for as long as it has the same values.
-func (d *draft) beginning() (_ beginning, err error) {
+func (d *draft) beginning(refers bool) (_ beginning, err error) {
 	tooLong := beginning{math.MaxUint64, v1.CauseTruncated}
 	h, err := d.finish()
 	if err != nil || h.Truncated {
@@ -112,17 +133,31 @@ func (d *draft) beginning() (_ beginning, err error) {
 		return tooLong, err
 	}
 
+	var failed error
+	defer func() { err = errors.Join(err, failed) }()
+	same := func(earlier *Answer) (same bool) {
+		same = last.hasValuesOf(earlier)
+		if same && refers && failed == nil {
+			same, failed = h.ledToSame(earlier, last)
+		}
+		return same
+	}
+
+	h.passIdleMoments(last)
 	for later := last; ; {
 		if !later.HasEarlier() {
 			return beginning{later.At, v1.CauseHorizon}, nil
 		}
+		if h.isFirstAnswer(later) {
+			return beginning{at: later.At}, nil
+		}
 
-		first, earlier, err := h.Back(later, last.hasValuesOf)
+		first, earlier, err := h.Back(later, same)
 		if err != nil {
 			return tooLong, err
 		}
 		if earlier != nil {
-			return h.changeTo(first, earlier, last)
+			return h.changeTo(first, earlier, same)
 		}
 
 		later = first
@@ -132,8 +167,23 @@ func (d *draft) beginning() (_ beginning, err error) {
 	}
 }
 
-// changeTo dates the change from one answer to the next, which has the values of the last one.
-func (h *History) changeTo(first, earlier, last *Answer) (beginning, error) {
+// passIdleMoments moves an answer back to the last moment at which it can have changed.
+func (h *History) passIdleMoments(a *Answer) {
+	hasEffect := func(e event) bool { return e.effect != changesNothing }
+	for a.HasEarlier() && !slices.ContainsFunc(h.eventsAt(a.index), hasEffect) && !a.mayAge() {
+		a.index--
+		a.Moment = h.momentAt(a.index)
+	}
+}
+
+// isFirstAnswer reports whether an answer has values, and nothing had been claimed or decided before its moment.
+func (h *History) isFirstAnswer(a *Answer) bool {
+	isEarlier := func(c *claim) bool { return c.shown.compare(a.Moment) < 0 }
+	return len(a.Taken) > 0 && !h.decided && !h.expired && !slices.ContainsFunc(h.claims, isEarlier)
+}
+
+// changeTo dates the change from one answer to the next, which is the same as the last one.
+func (h *History) changeTo(first, earlier *Answer, same func(*Answer) bool) (beginning, error) {
 	if earlier.question.Expired != nil {
 		return beginning{first.At, v1.CauseHorizon}, nil
 	}
@@ -142,10 +192,30 @@ func (h *History) changeTo(first, earlier, last *Answer) (beginning, error) {
 	if err != nil {
 		return beginning{}, err
 	}
-	if len(h.Causes(first)) == 0 || last.hasValuesOf(before) {
+	if len(h.Causes(first)) == 0 || same(before) {
 		return beginning{first.At, v1.CauseAge}, nil
 	}
 	return beginning{at: first.At}, nil
+}
+
+// ledToSame reports whether an earlier answer with the values of the last one led to its subjects. Another name did so
+// only if an alias of the subjects had joined the two by then, and the reader follows that alias.
+func (h *History) ledToSame(earlier, last *Answer) (bool, error) {
+	for _, then := range earlier.Taken {
+		isSpelledAlike := func(v lens.Value) bool { return measure.Fold(v.Object) == measure.Fold(then.Object) }
+		if slices.ContainsFunc(last.Taken, isSpelledAlike) {
+			continue
+		}
+
+		names, _, err := earlier.reader.SubjectNames(h.req.About(nameIn(then.Object), ""))
+		if err != nil {
+			return false, err
+		}
+		if !slices.ContainsFunc(last.Taken, func(v lens.Value) bool { return slices.Contains(names, nameIn(v.Object)) }) {
+			return false, nil
+		}
+	}
+	return true, nil
 }
 
 // hasValuesOf reports whether an earlier answer gives a table the same values. A number means nothing without its unit.

@@ -128,6 +128,32 @@ func TestSince(t *testing.T) {
 			f.Store.Clock += 10
 			return v1.Held{SinceUnknown: v1.CauseHorizon}
 		},
+		"many rescans before and after a change": func(f fixture) v1.Held {
+			f.rescan(scan, "open")
+			fixed := f.rescan(scan, "fixed")
+			return since(fixed)
+		},
+		"many rescans that covered a retraction": func(f fixture) v1.Held {
+			claim := scan.claims("a", f.Store.Clock, "open")[0]
+			first := f.write(claim)
+			f.set(scan, "open")
+			f.write(querytest.Supersede(claim, assertion.Retracts, f.Store.Clock))
+			f.write(querytest.Supersede(claim, assertion.Restores, f.Store.Clock))
+			f.rescan(scan, "open")
+			return since(first)
+		},
+		"many rescans, of which one overtook a claim under another name": func(f fixture) v1.Held {
+			f.write(&assertion.Alias{Name: "b", Canonical: "a"})
+			f.set(scan, "open")
+			f.write(scan.claims("b", f.Store.Clock, "fixed")[0])
+			return since(f.rescan(scan, "open"))
+		},
+		"many rescans after a late report": func(f fixture) v1.Held {
+			f.set(scan, "open")
+			f.write(scan.claims("a", f.Store.Clock+5, "fixed")[0])
+			f.write(scan.claims("a", f.Store.Clock-day, "open")[0])
+			return since(f.rescan(scan, "open"))
+		},
 		"known_at": func(f fixture) v1.Held {
 			first := f.set(scan, "open")
 			f.Options.Consistency.KnownAt = new(f.set(scan, "open"))
@@ -154,8 +180,8 @@ func TestAValueOfSeveralQuestionsHasTheirLatestTime(t *testing.T) {
 	got := querytest.Run(f.Fixture, func(r query.Reader, a query.Ask) (*[2]v1.Held, error) {
 		var since history.Since
 		held := new([2]v1.Held)
-		since.Want(&held[0], stateOf("a"), &v1.Via{Reference: "state", Targets: []string{"b"}, Predicate: "state"})
-		since.Want(&held[1], stateOf("b"), &v1.Via{Reference: "state", Targets: []string{"a"}, Predicate: "state"})
+		since.WantHop(&held[0], stateOf("a"), []assertion.Question{stateOf("b"), stateOf("c")})
+		since.WantHop(&held[1], stateOf("b"), []assertion.Question{stateOf("a")})
 		return held, since.Fill(r, a, query.ParsedDefaultLens)
 	}, query.Ask{Aliases: true})
 	if got[0].Since != later || got[1].Since != later {

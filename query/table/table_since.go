@@ -2,7 +2,6 @@ package table
 
 import (
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query/history"
 )
 
@@ -53,9 +52,13 @@ func (t *Table) addSince(lines []v1.TableLine) error {
 		}
 
 		for predicate, cell := range line.Row.Cells {
-			if cell.HistoryExpired == nil {
-				dated[place{line.Row, predicate}] = &cell
-				since.Want(&cell.Held, assertion.Question{Subject: line.Row.Subject, Predicate: predicate}, cell.Via)
+			if cell.HistoryExpired != nil {
+				continue
+			}
+
+			dated[place{line.Row, predicate}] = &cell
+			if err := t.selection.WantSince(t.r, &since, &cell.Held, line.Row.Subject, predicate); err != nil {
+				return err
 			}
 		}
 	}
