@@ -35,8 +35,22 @@ func (q *QuestionInput) Taken(j *lens.Judgement) []lens.Value {
 	return j.Shown
 }
 
-// EndOf returns when the period of the values that a table takes ends, or 0.
-func (q *QuestionInput) EndOf(j *lens.Judgement) uint64 { return q.ValidUntil(q.Taken(j)) }
+// EndOf returns when the first of the values that a table takes ends, with its period or its decision, or 0.
+func (q *QuestionInput) EndOf(j *lens.Judgement) uint64 {
+	end := q.ValidUntil(q.Taken(j))
+	if q.Rules.Decision == nil || q.Settled == nil {
+		return end
+	}
+	return FirstEnd(end, q.Settled.ValidUntil)
+}
+
+// FirstEnd returns the earlier of two ends, of which 0 is none.
+func FirstEnd(a, b uint64) uint64 {
+	if a == 0 || b == 0 {
+		return max(a, b)
+	}
+	return min(a, b)
+}
 
 func (a FullOutcome) showsWinner() bool {
 	return a.Winner != nil && slices.ContainsFunc(a.shown, func(v lens.Value) bool { return v.Object == *a.Winner })

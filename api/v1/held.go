@@ -11,8 +11,8 @@ type Held struct {
 	// SinceUnknown says why Since is absent although it was asked for. With age, ageing or learnt trust made the
 	// change. With horizon, the history has expired, and with truncated it is too long to be read.
 	SinceUnknown string `json:"since_unknown,omitempty" constraint:"enum=age|horizon|truncated"`
-	// ValidUntil is when the period of the value ends, in Unix seconds. Of several values it is the first end. It is
-	// absent if a claim gives the value without an end.
+	// ValidUntil is when the period of the value ends, or the decision for it, in Unix seconds. Of several values it is
+	// the first end. It is absent if the decision has no end, or else if a claim gives the value without one.
 	ValidUntil uint64 `json:"valid_until,omitempty"`
 }
 

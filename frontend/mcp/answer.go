@@ -78,7 +78,7 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 		note("from ", sourcesText(l.valueWidth()/3, signed, a.Shown...))
 	}
 	note("since ", a.SinceText(timeText))
-	if a.ValidUntil != 0 {
+	if a.ValidUntil != 0 && (a.Settled == nil || a.Settled.ValidUntil != a.ValidUntil) { // a decision gives its own end
 		note("until ", timeText(a.ValidUntil))
 	}
 	if a.Rule != nil {

@@ -48,12 +48,10 @@ func (p *Reached) Verdict() lens.AnswerVerdict {
 	return verdict
 }
 
-// ValidUntil is the first end of the questions' periods, or 0 if none has one.
+// ValidUntil is the first end of the questions' periods and decisions, or 0 if none has one.
 func (p *Reached) ValidUntil() (first uint64) {
 	for _, q := range p.Questions() {
-		if end := q.Input.EndOf(q.Resolution.Judgement); end != 0 && (first == 0 || end < first) {
-			first = end
-		}
+		first = query.FirstEnd(first, q.Input.EndOf(q.Resolution.Judgement))
 	}
 	return first
 }

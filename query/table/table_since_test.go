@@ -48,6 +48,26 @@ func TestCellsSayForWhatTimeTheyHold(t *testing.T) {
 	}
 }
 
+func TestACellEndsWithItsDecision(t *testing.T) {
+	f := tracking(querytest.Empty(t))
+	f.Write(&assertion.Schema{Name: "owner", Type: assertion.TypeEntity, Values: assertion.ValuesOne})
+	f.Write(querytest.Offer("barn", "owner", assertion.Reference("ann"), "lease", ""), querytest.Says("barn", "state", "let", "lease"))
+	f.Write(&assertion.Settlement{Subject: "barn", Predicate: "state", Value: new(assertion.Text("sold")), ValidUntil: now + 500, Reason: "a test"},
+		&assertion.Settlement{Subject: "ann", Predicate: "town", Value: new(assertion.Text("Ely")), ValidUntil: now + 900, Reason: "a test"})
+
+	req := table.TableRequest{}
+	req.Filter, req.Show = query.Under("barn", ""), []string{"state", "owner", "owner.town"}
+	for at, want := range map[uint64][3]uint64{now + 499: {now + 500, 0, now + 900}, now + 500: {0, 0, now + 900}} {
+		f.Options.At = at
+		cells := f.table(req).Rows[0].Cells
+		for i, column := range req.Show {
+			if got := cells[column].ValidUntil; got != want[i] {
+				t.Errorf("at %d, %s is valid until %d, want %d", at, column, got, want[i])
+			}
+		}
+	}
+}
+
 func TestAHopHasTheLaterSinceAndTheEarlierEnd(t *testing.T) {
 	f := tracking(querytest.Empty(t))
 	until := func(end uint64) string {

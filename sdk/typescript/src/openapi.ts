@@ -892,7 +892,7 @@ export interface paths {
         put?: never;
         /**
          * Join two names of one entity
-         * @description Questions are read under all names of their subject, and values with either name are equal. A warning says if that affects several predicates, or both values and subjects. With `predicate`, the alias only makes two values of that predicate equal. With `removed` the alias is taken back, and `still_joined_by` says if others still join the names. With authentication on: the role reviewer or admin.
+         * @description Questions are read under all names of their subject, and values with either name are equal. A warning says if that affects several predicates, or both values and subjects. With `predicate`, the alias only makes two values of that predicate equal. With `removed` the alias is taken back, and `still_joined_by` says if others still join the names. Repeating an alias that a load has made keeps it from being ended by a later one. With authentication on: the role reviewer or admin.
          */
         post: operations["alias"];
         delete?: never;
@@ -2459,7 +2459,7 @@ export interface components {
             unlisted?: number;
             /** @description The count of unlisted values is a lower bound, because the older values of a long history were not counted. */
             unlisted_at_least?: boolean;
-            /** @description When the period of the value ends, in Unix seconds. Of several values it is the first end. It is absent if a claim gives the value without an end. */
+            /** @description When the period of the value ends, or the decision for it, in Unix seconds. Of several values it is the first end. It is absent if the decision has no end, or else if a claim gives the value without one. */
             valid_until?: number;
             /** @description The first of the shown values. If the verdict is none, it is the reference stemedb:unknown. */
             value: components["schemas"]["Object"];
@@ -2549,7 +2549,7 @@ export interface components {
             unlisted?: number;
             /** @description The count of unlisted values is a lower bound, because the older values of a long history were not counted. */
             unlisted_at_least?: boolean;
-            /** @description When the period of the value ends, in Unix seconds. Of several values it is the first end. It is absent if a claim gives the value without an end. */
+            /** @description When the period of the value ends, or the decision for it, in Unix seconds. Of several values it is the first end. It is absent if the decision has no end, or else if a claim gives the value without one. */
             valid_until?: number;
             /** @description The first of the shown values. If the verdict is none, it is the reference stemedb:unknown. */
             value: components["schemas"]["Object"];
@@ -4247,7 +4247,7 @@ export interface components {
              * @enum {string}
              */
             since_unknown?: "age" | "horizon" | "truncated";
-            /** @description When the period of the value ends, in Unix seconds. Of several values it is the first end. It is absent if a claim gives the value without an end. */
+            /** @description When the period of the value ends, or the decision for it, in Unix seconds. Of several values it is the first end. It is absent if the decision has no end, or else if a claim gives the value without one. */
             valid_until?: number;
         };
         /** @description A backup that may hold erased content. */
@@ -6814,7 +6814,7 @@ export interface components {
             sources?: string[];
             /** @description The value in the type of its column. It is left out if that is `value` itself. */
             typed?: components["schemas"]["TypedValue"];
-            /** @description When the period of the value ends, in Unix seconds. Of several values it is the first end. It is absent if a claim gives the value without an end. */
+            /** @description When the period of the value ends, or the decision for it, in Unix seconds. Of several values it is the first end. It is absent if the decision has no end, or else if a claim gives the value without one. */
             valid_until?: number;
             /** @description A number, a boolean or a text, a list of those if several hold, or null if the answer is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu". */
             value: unknown;
