@@ -33,7 +33,7 @@ type param struct {
 // Parameters that several tools share.
 var (
 	subjectParam   = param{name: "subject", description: "Entity, e.g. Zinc", required: true}
-	predicateParam = param{name: "predicate", description: "Property, e.g. dose", required: true}
+	predicateParam = param{name: "predicate", description: "Name, e.g. dose", required: true}
 	valueParam     = param{name: "value", kind: valueKind, description: "Text, e.g. 100", required: true}
 	sourceParam    = param{name: "source", description: "Name or URL, e.g. FDA", required: true}
 	hashParam      = param{name: "hash", description: "Claim, e.g. 3f9a1c07be52", required: true}
@@ -42,7 +42,7 @@ var (
 	budgetParam    = param{name: "max_tokens", kind: integerKind, description: "Default 400, e.g. 1500"}
 	agentParam     = param{name: "agent", description: "Name or id, e.g. me"}
 	asOfParam      = param{name: "as_of", description: "Holds then, e.g. 2026-01-31"}
-	heldSinceParam = param{name: "since", kind: booleanKind}
+	heldSinceParam = param{name: "since", kind: booleanKind, description: "Since when, e.g. true"}
 	knownAtParam   = param{name: "known_at", description: "Stored by then, e.g. 2026-01-31"}
 )
 

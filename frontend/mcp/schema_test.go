@@ -35,6 +35,9 @@ func TestToolListIsSmallAndPlain(t *testing.T) {
 	if !strings.Contains(string(list), `"replaces":`) {
 		t.Error("correct does not list replaces")
 	}
+	if strings.Count(string(list), `"since":{"description":"Since when`) != 2 {
+		t.Error("ask and find do not list since")
+	}
 	for _, tool := range agent.List() {
 		readOnly := tool.Annotations != nil && tool.Annotations.ReadOnlyHint
 		if tool.OutputSchema != nil || readOnly != strings.Contains(readingTools, tool.Name) {

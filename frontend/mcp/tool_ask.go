@@ -18,7 +18,7 @@ const askExample = `{"subject":"Zinc","predicate":"dose"}`
 
 func askTool() tool {
 	return tool{
-		name: "ask", summary: "One answer: verdict, reason, who says what.", example: askExample,
+		name: "ask", summary: "One answer, and who says what.", example: askExample,
 		params: paged(subjectParam, predicateParam,
 			param{name: "lens", description: "Ranking, e.g. consensus, authority, recency, votes, trust, truth, layered"},
 			asOfParam, knownAtParam, heldSinceParam, agentParam.unlisted(),

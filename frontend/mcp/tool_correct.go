@@ -27,7 +27,7 @@ func correctTool() tool {
 			params[i] = reasonParam
 		}
 	}
-	params = append(params, param{name: "replaces", kind: valueKind, description: "One value of a list, e.g. 100"})
+	params = append(params, param{name: "replaces", kind: valueKind, description: "One of a list, e.g. 100"})
 	return tool{
 		name: "correct", summary: "Replace your claims on a question.", effect: signs, destructive: true,
 		example: `{"subject":"Zinc","predicate":"dose","value":"75","source":"FDA"}`,

@@ -13,7 +13,7 @@ import (
 
 func findTool() tool {
 	return tool{
-		name: "find", summary: "Subjects that meet all conditions.",
+		name: "find", summary: "Subjects meeting all conditions.",
 		example: `{"where":["price<20"]}`,
 		params: paged(
 			param{name: "where", kind: listKind, description: ": != < <= > >= ~ (contains), e.g. p:[A,B], !p (no p), ref.p"},

@@ -12,7 +12,7 @@ import (
 
 func retractTool() tool {
 	return tool{
-		name: "retract", summary: "Take back your claim, question, value, message or text.", example: `{"hash":"3f9a1c07be52"}`, effect: signs, destructive: true,
+		name: "retract", summary: "Take back your claim, value, message or text.", example: `{"hash":"3f9a1c07be52"}`, effect: signs, destructive: true,
 		params: []param{
 			hashParam.optional(), subjectParam.optional(), predicateParam.optional(), valueParam.optional(),
 			{name: "text", description: "Id, e.g. 3f9a1c07be52d4e8"}, {name: "all", kind: booleanKind, description: "Whole scope, e.g. true"},

@@ -19,7 +19,7 @@ const defaultDepth = 10
 
 func traceTool() tool {
 	return tool{
-		name: "trace", summary: "A claim's origin, votes, history, conclusions.", example: `{"hash":"3f9a1c07be52"}`,
+		name: "trace", summary: "A claim's origin, history, conclusions.", example: `{"hash":"3f9a1c07be52"}`,
 		params: paged(hashParam,
 			param{name: "offset", kind: integerKind, description: "Into a cut value, e.g. 0"},
 			param{name: "depth", kind: integerKind},
