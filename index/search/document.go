@@ -160,6 +160,10 @@ func (d *document) addValues(f *facts, reader *measure.Reader) {
 		if reading.Unit != "" && f.description != nil && f.description.Unit != "" { // it does not convert, so it fails every comparison
 			low, high = math.Inf(-1), math.Inf(1)
 		}
+		if !ordered {
+			d.flag(flagAmount, reading.Unit != "")
+			d.flag(flagNoUnit, reading.Unit == "" || reader.IsCount(value))
+		}
 		if low == high {
 			d.add(numberTerm(termNumber, f.Predicate, low))
 		} else {

@@ -55,6 +55,9 @@ type ValueQuery struct {
 	Names []string
 	// Range narrows only together with Predicates.
 	Range *Range
+	// Amounts and NoUnit add the questions that have such a number outside of Range: one with a unit or a word for what it
+	// counts, and one without a unit.
+	Amounts, NoUnit bool
 }
 
 // ByValue returns up to limit questions that may meet a query, and whether there are more.
@@ -85,6 +88,13 @@ func (s *Snapshot) withValue(q ValueQuery) *roaring.Bitmap {
 	if q.Range == nil {
 		return docs
 	}
+
+	if q.Amounts {
+		docs.Or(s.with(flagAmount))
+	}
+	if q.NoUnit {
+		docs.Or(s.with(flagNoUnit))
+	}
 	for _, predicate := range q.Predicates {
 		within := func(kind string, low, high float64) *roaring.Bitmap {
 			return s.between(numberTerm(kind, predicate, low), numberTerm(kind, predicate, high))
@@ -93,6 +103,16 @@ func (s *Snapshot) withValue(q ValueQuery) *roaring.Bitmap {
 		docs.Or(roaring.And(within(termLow, math.Inf(-1), q.Range.High), within(termHigh, q.Range.Low, math.Inf(1))))
 	}
 	return docs
+}
+
+// HasAmounts reports whether a subject with a prefix has a number with a unit, or a count, on one of some predicates.
+func (s *Snapshot) HasAmounts(predicates []string, prefix string) (found bool, err error) {
+	err = s.read(func() error {
+		docs := roaring.And(s.with(flagAmount), s.with(prefixed(termPredicate, predicates)...))
+		found = !docs.IsEmpty() && docs.Intersects(s.below(prefix))
+		return nil
+	})
+	return found, err
 }
 
 // Count is the number of subjects with a prefix that have a visible claim on a predicate.

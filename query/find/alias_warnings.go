@@ -24,6 +24,12 @@ func AliasWarnings(r query.Reader, alias *assertion.Alias) ([]v1.NameWarning, er
 	if err != nil || len(predicates) == 0 {
 		return nil, err
 	}
+
+	onlyReferences, err := allReferToSubjects(r, predicates)
+	if onlyReferences || err != nil {
+		return nil, err
+	}
+
 	var subjects []string
 	for _, name := range []string{alias.Name, alias.Canonical} {
 		isSubject, err := r.HasClaims(query.Ask{}.About(name, ""))
@@ -53,6 +59,17 @@ func AliasWarnings(r query.Reader, alias *assertion.Alias) ([]v1.NameWarning, er
 	}
 	message += "; if you meant the values of one predicate, remove the alias and make it again with that predicate"
 	return []v1.NameWarning{{Field: "alias", Name: alias.Name, Existing: named, Message: message}}, nil
+}
+
+// allReferToSubjects reports whether some predicates have the type entity. Their values are meant to follow the aliases of subjects.
+func allReferToSubjects(r query.Reader, predicates []string) (bool, error) {
+	for _, predicate := range predicates {
+		_, schema, err := r.PredicateNames(predicate)
+		if err != nil || schema == nil || schema.Type != assertion.TypeEntity {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // predicatesWithValue returns, sorted, the predicates in the reader's scope that have a name or one of its

@@ -19,6 +19,8 @@ func TestAliasWarnings(t *testing.T) {
 		"two predicates":           {claims: "x country Canada, y state ca", want: `values of "country", "state";`},
 		"one subject":              {claims: "x country CA, Canada size big", want: `gives the subject "Canada" another name`},
 		"two subjects":             {claims: "x country CA, CA size big, Canada size big", want: "merges the two subjects"},
+		"references":               {claims: "x seat CA, CA size big, Canada size big"},
+		"references and texts":     {claims: "x seat CA, y state CA", want: `values of "seat", "state";`},
 		"for one predicate":        {claims: "x country CA, y state CA, CA size big", predicate: "country"},
 		"for a misspelt predicate": {claims: "x country CA", predicate: "cuontry", want: "no claim has the predicate"},
 		"for a predicate of codes": {claims: "x iso CA", predicate: "iso"},
@@ -28,7 +30,7 @@ func TestAliasWarnings(t *testing.T) {
 			f := querytest.Empty(t)
 			alias := &assertion.Alias{Name: "CA", Canonical: "Canada", Predicate: c.predicate}
 			f.Write(alias, &assertion.Schema{Name: "country", Aliases: []string{"nation"}}, &assertion.Schema{Name: "iso", Type: assertion.TypeCode},
-				&assertion.Schema{Name: "born", Type: assertion.TypeDate})
+				&assertion.Schema{Name: "born", Type: assertion.TypeDate}, &assertion.Schema{Name: "seat", Type: assertion.TypeEntity})
 			for claim := range strings.SplitSeq(c.claims, ",") {
 				words := strings.Fields(claim)
 				f.Write(querytest.Says(words[0], words[1], words[2], "crm"))

@@ -119,8 +119,10 @@ func (c *Condition) inOrder(value, operand measure.Reading) bool {
 		return value.High <= operand.High
 	case ">":
 		return value.Low > operand.High
-	default:
+	case ">=":
 		return value.Low >= operand.Low
+	default:
+		return value.Low == operand.Low && value.High == operand.High
 	}
 }
 
@@ -236,7 +238,11 @@ func (c *Condition) refusal(o outcome) error {
 	case operandLacksUnit:
 		unit := c.amounts.UnitOf(o.value)
 		why = "because the condition has no unit, and the values have " + series.Join(unitsBeside(c.units, unit), "and")
-		fix = fmt.Sprintf("give the unit, as in %.80q, or %s", c.clause.String()+" "+unit, inSchema("it", unitFlags))
+		example := c.clause
+		if len(c.items) > 0 {
+			example.operand = c.items[0]
+		}
+		fix = fmt.Sprintf("give the unit, as in %.80q, or %s", example.String()+" "+unit, inSchema("it", unitFlags))
 	case valueLacksUnit:
 		why, fix = "which has no unit", inSchema("the unit of plain numbers", unitFlags)
 	case unitUnknown:

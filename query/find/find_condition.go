@@ -260,7 +260,7 @@ func (c *Condition) test(value assertion.ObjectValue) outcome {
 	if dayFirst, monthFirst, ambiguous := c.bothOrders(value); ambiguous {
 		return eitherWay(certainly(c.equal(dayFirst)), certainly(c.equal(monthFirst)), dateOrderUnknown)
 	}
-	return outcome{}
+	return c.equalsInUnits(value)
 }
 
 // mayDecide reports whether an answer with a claimed value has to be tested.

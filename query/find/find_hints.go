@@ -41,14 +41,21 @@ func (s nameSample) String() string {
 	return fmt.Sprintf("%s and %d more", query.QuoteAll(s.first), s.count-len(s.first))
 }
 
-func outweighedNote(c *Condition, subjects nameSample) string {
-	note := fmt.Sprintf("%s is claimed for %s, but is not the answer", c.clause, subjects)
+// outweighedSubjects are those on which only a value that is not the answer meets a condition.
+type outweighedSubjects struct {
+	nameSample
+	// byRival says that on one of them the value has lost to another claim, and not to a decision.
+	byRival bool
+}
+
+func outweighedNote(c *Condition, subjects outweighedSubjects) string {
+	note := fmt.Sprintf("%s is claimed for %s, but is not the answer", c.clause, subjects.nameSample)
 	rules := lens.Rules{Description: c.description}
 	switch {
 	case !c.isEquality():
 	case query.ShowsUnknown(&rules, assertion.Text(c.operand)):
 		note += fmt.Sprintf("; %q says that a source does not know, so no subject has it as a value", c.operand)
-	case c.description == nil:
+	case c.description == nil && subjects.byRival:
 		note += fmt.Sprintf("; if %s can have several values, describe it with values=many", c.Predicate)
 	}
 	return note

@@ -156,7 +156,7 @@ func (c *Condition) anyValueMayDecide() bool { return c.order != nil || c.partia
 // valueQuery asks the search index for at least the values that the condition accepts.
 func (c *Condition) valueQuery(prefix string) search.ValueQuery {
 	q := search.ValueQuery{SubjectPrefix: prefix}
-	if c.isEquality() {
+	if c.isEquality() && !c.anyValueMayDecide() {
 		for i, name := range c.names {
 			q.Folds = append(q.Folds, measure.Fold(assertion.Text(name)), c.equals[i].Text)
 		}
@@ -172,6 +172,9 @@ func (c *Condition) valueQuery(prefix string) search.ValueQuery {
 		return q
 	}
 
+	if c.isOrdering() && c.isNumeric() { // a value with a stray unit fails the comparison, whatever its number
+		q.Amounts, q.NoUnit = c.isBare() && len(c.units) == 0, !c.isBare()
+	}
 	if c.isEquality() {
 		q.Folds = append(q.Folds, booleanReader.Read(assertion.Text(c.operand)).Text)
 	}

@@ -16,12 +16,12 @@ type Selection struct {
 	*Columns
 	Conditions []*Condition
 	// outweighed has for each condition the subjects on which only a value that is not the answer meets it.
-	outweighed map[*Condition]nameSample
+	outweighed map[*Condition]outweighedSubjects
 }
 
 // Select reads the conditions of a request, and the columns that it shows and sorts by.
 func Select(r query.Reader, f FindRequest) (*Selection, error) {
-	s := &Selection{Columns: NewColumns(f), outweighed: map[*Condition]nameSample{}}
+	s := &Selection{Columns: NewColumns(f), outweighed: map[*Condition]outweighedSubjects{}}
 	inUse := withHops(func(predicate string) (bool, error) { return isInUse(r, predicate) }, schemasIn(r))
 	for _, text := range f.Where {
 		written, used, err := parseClause(text, inUse)
@@ -73,18 +73,19 @@ func (s *Selection) addCondition(r query.Reader, written clause) error {
 
 // findUnits gives a bare operand the units of its column. All conditions on a column share them, and so their readings.
 func (s *Selection) findUnits(r query.Reader, c *Condition) error {
-	if !c.isBare() {
-		return nil
+	a := s.askFor(r, c)
+	if takes, err := takesUnits(r, a, c); !takes || err != nil {
+		return err
 	}
 
 	for _, earlier := range s.Conditions {
-		if earlier.Predicate == c.Predicate && earlier.isBare() {
+		if earlier.Predicate == c.Predicate && earlier.surveyed {
 			c.takeUnits(earlier.unitSurvey)
 			return nil
 		}
 	}
 
-	survey, err := surveyUnits(r, s.askFor(r, c), s.request.Lens, c)
+	survey, err := surveyUnits(r, a, s.request.Lens, c)
 	c.takeUnits(survey)
 	return err
 }
@@ -147,8 +148,23 @@ type Match struct {
 	// Untested says that it may meet them, but a question could not be answered.
 	Untested bool
 	// outweighed are the conditions that it fails, if other values than the answers would meet them all.
-	outweighed []*Condition
+	outweighed []outweighed
 }
+
+// outweighed is a condition that only a value other than the answer meets.
+type outweighed struct {
+	condition *Condition
+	by        winner
+}
+
+// winner says what has beaten a value that would meet a condition.
+type winner uint8
+
+const (
+	noWinner winner = iota // there is no such value
+	aDecision
+	aRival
+)
 
 // Test tests a subject, given a function that resolves its questions. A subject that plainly fails one condition
 // has no other effect, so the result does not depend on whether it was a candidate.
@@ -160,7 +176,7 @@ func (s *Selection) Test(subject string, resolve func(predicate string) (Tested,
 			return Match{}, err
 		}
 
-		o, outweighed := c.judgeCell(&q)
+		o, lostTo := c.judgeCell(&q)
 		if c.negated {
 			o = o.negated()
 		}
@@ -171,8 +187,8 @@ func (s *Selection) Test(subject string, resolve func(predicate string) (Tested,
 		case o.holds():
 		case o.undecided():
 			doubts = append(doubts, undecided{c, o})
-		case !c.negated && outweighed:
-			m.outweighed = append(m.outweighed, c)
+		case !c.negated && lostTo != noWinner:
+			m.outweighed = append(m.outweighed, outweighed{c, lostTo})
 		default:
 			return Match{}, nil
 		}
@@ -212,14 +228,14 @@ func failsEveryReading(doubts []undecided) bool {
 }
 
 // judgeCell tests a cell, apart from the condition's negation. That of a hop meets it if any target does. If it plainly
-// fails, outweighed says whether a value that is not the answer would meet it.
-func (c *Condition) judgeCell(q *Tested) (o outcome, outweighed bool) {
+// fails, lostTo says whether a value that is not the answer would meet it.
+func (c *Condition) judgeCell(q *Tested) (o outcome, lostTo winner) {
 	for _, target := range q.targets {
-		one, byOther := c.judgeCell(target)
-		o, outweighed = o.or(one), outweighed || byOther
+		one, by := c.judgeCell(target)
+		o, lostTo = o.or(one), max(lostTo, by)
 	}
 	if len(q.targets) > 0 {
-		return o, outweighed
+		return o, lostTo
 	}
 
 	held := q.Held
@@ -229,15 +245,23 @@ func (c *Condition) judgeCell(q *Tested) (o outcome, outweighed bool) {
 
 	o = c.judge(held)
 	o.subject = q.subject
-	return o, o.may == 0 && c.metBy(q.lost)
+
+	switch {
+	case o.may != 0 || !c.metBy(q.lost):
+		return o, noWinner
+	case q.Verdict == lens.Settled || q.Verdict == lens.Challenged:
+		return o, aDecision
+	}
+	return o, aRival
 }
 
 // Record keeps what Notes needs to know of a subject.
 func (s *Selection) Record(subject string, m Match) {
-	for _, c := range m.outweighed {
-		subjects := s.outweighed[c]
+	for _, o := range m.outweighed {
+		subjects := s.outweighed[o.condition]
 		subjects.add(subject)
-		s.outweighed[c] = subjects
+		subjects.byRival = subjects.byRival || o.by == aRival
+		s.outweighed[o.condition] = subjects
 	}
 }
 
