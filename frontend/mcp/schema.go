@@ -39,7 +39,7 @@ var (
 	hashParam      = param{name: "hash", description: "Claim, e.g. 3f9a1c07be52", required: true}
 	reasonParam    = param{name: "reason", description: "Why, e.g. typo"}
 	prefixParam    = param{name: "subject", description: "Name, e.g. Zi*"}
-	budgetParam    = param{name: "max_tokens", kind: integerKind, description: "Default 400, e.g. 1500"}
+	budgetParam    = param{name: "max_tokens", kind: integerKind, description: "Default 400, e.g. 900"}
 	agentParam     = param{name: "agent", description: "Name or id, e.g. me"}
 	asOfParam      = param{name: "as_of", description: "Holds then, e.g. 2026-01-31"}
 	heldSinceParam = param{name: "since", kind: booleanKind, description: "Since when, e.g. true"}

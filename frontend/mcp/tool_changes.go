@@ -15,7 +15,7 @@ import (
 
 func changesTool() tool {
 	return tool{
-		name: "changes", summary: "What changed since a time.", example: `{"since":"8h"}`,
+		name: "changes", summary: "What changed.", example: `{"since":"8h"}`,
 		params: paged(
 			param{name: "since", description: "Age or time, e.g. 2026-01-31"},
 			prefixParam, param{name: "predicate"}, param{name: "lens"},

@@ -16,7 +16,7 @@ const maxDeadEnds = 3
 
 func followTool() tool {
 	return tool{
-		name: "follow", summary: "Several hops, and where rivals lead.",
+		name: "follow", summary: "Several hops.",
 		example: `{"subject":"Zinc","path":["maker","city"]}`,
 		params: paged(subjectParam,
 			param{name: "path", kind: listKind, description: "Predicates; ^ goes backwards, e.g. ^maker", required: true},
