@@ -12,9 +12,9 @@ import (
 // While all signers of all sources give one value, that is the answer, whatever their dates and confidences. So a caller
 // that compares only values needs the claim with which each has begun to give it, and the last before one of them differs:
 //
-//	scan     open open open open open fixed fixed fixed fixed fixed
-//	audit        open open open open      open  fixed fixed fixed fixed
-//	needed   x   x              x   xx    x   x x   x             x   x
+//	reading  1 2 3 4 5 6 7 8 9
+//	value    a a a a a b b b b
+//	needed   a . . . a b . . b
 //
 // The keys of the index tell the speaker, the value and the date of each claim, so the others are not read.
 
