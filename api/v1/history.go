@@ -146,7 +146,7 @@ type SourcesResponse struct {
 // ImpactResponse answers GET /v1/sources/{hash}/impact: what rests on a source.
 type ImpactResponse struct {
 	Source Source `json:"source"`
-	// Claims counts the claims on the source.
+	// Claims counts the claims on the source. If it has over 10,000, those that were retracted or replaced are left out.
 	Claims int `json:"claims"`
 	// Agents counts the distinct signers of those claims.
 	Agents int `json:"agents"`
