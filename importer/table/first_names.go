@@ -22,7 +22,7 @@ func (t *Table) FirstNames(ctx context.Context, column, limit int) (names []stri
 		}
 		rows++
 		if len(names) == limit || rows == searchedRows {
-			return errStop
+			return ErrStop
 		}
 		return nil
 	})

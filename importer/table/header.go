@@ -122,7 +122,7 @@ func (g headerGuess) betterThan(other headerGuess) bool {
 // guessHeader picks the first row with the most wanted names or, if no row has
 // any, the first that is as wide as the rows typically are.
 func (t *Table) guessHeader(ctx context.Context, source rowSource, wanted []string) (headerGuess, error) {
-	rows, err := sample(ctx, source, t.options.HeaderRow)
+	rows, err := t.sample(ctx, source, t.options.HeaderRow)
 	if err != nil || len(rows) == 0 {
 		return headerGuess{}, err
 	}
@@ -159,9 +159,13 @@ func (t *Table) guessHeader(ctx context.Context, source rowSource, wanted []stri
 	return guess, nil
 }
 
-func sample(ctx context.Context, source rowSource, fromLine int) (rows []Row, err error) {
+// sample returns the first filled rows from a line on, but none after the last row.
+func (t *Table) sample(ctx context.Context, source rowSource, fromLine int) (rows []Row, err error) {
 	size := 0
 	err = source(ctx, func(row Row) error {
+		if t.options.LastRow > 0 && row.Line > t.options.LastRow {
+			return ErrStop
+		}
 		if row.Line < fromLine || !slices.ContainsFunc(row.Cells, Cell.filled) {
 			return nil
 		}
@@ -170,11 +174,11 @@ func sample(ctx context.Context, source rowSource, fromLine int) (rows []Row, er
 		}
 		rows = append(rows, row)
 		if len(rows) == sampleRows || size > sampleBytes {
-			return errStop
+			return ErrStop
 		}
 		return nil
 	})
-	if errors.Is(err, errStop) {
+	if errors.Is(err, ErrStop) {
 		return rows, nil
 	}
 	return rows, err

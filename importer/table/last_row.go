@@ -36,7 +36,7 @@ type tail struct {
 	data Row
 }
 
-// lookAtTail examines a row after the last one, and returns errStop once it has seen enough. A row of totals and
+// lookAtTail examines a row after the last one, and returns ErrStop once it has seen enough. A row of totals and
 // the header of another table end the data.
 func (t *Table) lookAtTail(tail *tail, row, last Row, isHeader bool) error {
 	if tail.rows == 0 {
@@ -44,14 +44,14 @@ func (t *Table) lookAtTail(tail *tail, row, last Row, isHeader bool) error {
 	}
 	tail.rows++
 	if tail.rows > maxTailRows || isHeader || slices.ContainsFunc(row.Cells, func(c Cell) bool { return IsTotalsLabel(c.Trimmed()) }) {
-		return errStop
+		return ErrStop
 	}
 	label := row.Cell(slices.IndexFunc(row.Cells, Cell.filled)).Trimmed()
 	if filled := countFilled(row); filled < 2 || 2*filled < countFilled(last) || RemarkMark(label) != "" {
 		return nil
 	}
 	tail.data = row
-	return errStop
+	return ErrStop
 }
 
 // warnOfTail replaces the notes on the rows of the tail by a warning, if it has data.

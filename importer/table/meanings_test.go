@@ -32,7 +32,7 @@ func TestPeriodsAndDurations(t *testing.T) {
 	var laps string
 	err = table.Each(t.Context(), func(row Row) error {
 		laps = row.Cell(table.wanted[0]).Text
-		return errStop
+		return ErrStop
 	})
 	if err != nil || laps != `["1 s","0.000000001 s"]` {
 		t.Errorf("laps: got %s, %v", laps, err)

@@ -63,14 +63,14 @@ func (h headerSet) matches(row Row) bool {
 	return len(h.names) > 1 && len(newHeaderSet(row.texts()).names) == len(h.names)
 }
 
-// resembles reports whether a row is the header of a part with other columns. above are some rows of data.
+// resembles reports whether a row is the header of a part with other columns. data are some rows that are no headers.
 // A row of data can have names of columns too, as when a ticked box is exported as its label. So a header has no numbers,
 // unless the first one has, and it
 //
 //   - has the name of the first column and another,
 //   - consists mostly of names, of which one has moved, or
 //   - begins with the name of the first column, and has a word or a year where the data has numbers.
-func (h headerSet) resembles(row Row, above ...Row) bool {
+func (h headerSet) resembles(row Row, data ...Row) bool {
 	if !h.hasNumbers && slices.ContainsFunc(row.Cells, func(c Cell) bool { return beginsWithDigit(c.Text) && IsNumber(c.Trimmed()) }) {
 		return false
 	}
@@ -103,7 +103,7 @@ func (h headerSet) resembles(row Row, above ...Row) bool {
 	case len(words) > 1:
 		return moved && 2*len(words) > countFilled(row)
 	}
-	return beginsAlike && h.headsNumbers(row, above)
+	return beginsAlike && h.headsNumbers(row, data)
 }
 
 // headsNumbers reports whether a row has a word or a year in a later column, in which some other rows all have numbers.
@@ -125,19 +125,14 @@ func (t *Table) keepsColumns(header Row) bool {
 	return header.filledWidth() <= len(t.Columns) && !slices.ContainsFunc(t.wanted, moved)
 }
 
-// checkAbove fails if a line above the header that was detected begins another part, whose rows would be lost.
-func (t *Table) checkAbove(row Row, header headerSet) error {
-	detected := t.options.HeaderRow == 0
-	if !detected || row.Line >= t.headerLine-1 || t.IsData == nil || !header.resembles(row) {
-		return nil
+// checkAbove fails if one of the filled rows above a header that was detected begins another part, whose rows would be lost.
+func (t *Table) checkAbove(rows []Row, header headerSet) error {
+	for i, row := range rows {
+		if row.Line < t.headerLine-1 && header.resembles(row, rows[i+1:]...) {
+			return t.whichPart(t.headerLine, "is a second header, with other columns")
+		}
 	}
-
-	doubt := t.whichPart(t.headerLine, "is a second header, with other columns")
-	if len(doubt.Ways) > 0 {
-		doubt.Ways[0].Flag += fmt.Sprint(" --header-row ", row.Line)
-		doubt.Ways[0].Key = fmt.Sprintf("{%s, header_row: %d}", doubt.Ways[0].Key, row.Line)
-	}
-	return doubt
+	return nil
 }
 
 // checkSecondHeader fails at a row that resembles the header, unless the caller knows it to be data.

@@ -19,7 +19,7 @@ func (r Row) filledWidth() int {
 // harmless after a trailing separator. But where the last columns are usually empty,
 // it is also the only trace of an unquoted separator, as in 1,250.
 func (t *Table) surveySurplus(ctx context.Context) error {
-	rows, err := sample(ctx, t.source, t.headerLine+1)
+	rows, err := t.sample(ctx, t.source, t.headerLine+1)
 	if err != nil {
 		return err
 	}
@@ -27,7 +27,6 @@ func (t *Table) surveySurplus(ctx context.Context) error {
 	width, padded, overfull := len(t.Columns), 0, 0
 	for _, row := range rows {
 		switch {
-		case t.options.LastRow > 0 && row.Line > t.options.LastRow:
 		case row.filledWidth() > width:
 			overfull++
 		case len(row.Cells) > width:

@@ -78,8 +78,8 @@ func (r Row) Cell(column int) Cell {
 // rowSource reads all rows from the beginning, including those above the header.
 type rowSource func(ctx context.Context, visit func(Row) error) error
 
-// errStop ends a read early without being a failure.
-var errStop = errors.New("stop reading")
+// ErrStop ends a read early without being a failure. A function that Table.Each calls may return it.
+var ErrStop = errors.New("stop reading")
 
 // Table is a file whose layout is known. It is not safe for concurrent use.
 type Table struct {
@@ -193,14 +193,20 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 	t.notes, t.cutOff = nil, ""
 	header := newHeaderSet(t.Headings())
 	var first, last Row
+	var above []Row
 	var rest tail
 	rows, gap := 0, false
 	err := t.source(ctx, func(row Row) error {
 		switch {
 		case t.options.LastRow > 0 && row.Line > t.options.LastRow:
 			return t.lookAtTail(&rest, row, last, t.headerLine > 0 && (header.matches(row) || header.resembles(row, first, last)))
-		case row.Line <= t.headerLine:
-			return t.checkAbove(row, header)
+		case row.Line == t.headerLine:
+			return t.checkAbove(above, header)
+		case row.Line < t.headerLine:
+			if t.options.HeaderRow == 0 && t.IsData != nil && countFilled(row) > 0 {
+				above = append(above, row)
+			}
+			return nil
 		case row.Raw == "" && !slices.ContainsFunc(row.Cells, Cell.filled):
 			gap = t.separator != "" || t.Format == XLSX // other formats have no lines
 			return nil
@@ -246,7 +252,7 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		t.warnOfTail(&rest)
 		err = ctx.Err() // damage after the last row does not matter
 	}
-	if errors.Is(err, errStop) {
+	if errors.Is(err, ErrStop) {
 		return nil
 	}
 	return err

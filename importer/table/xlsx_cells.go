@@ -129,6 +129,9 @@ func errorCell(text string) Cell {
 	return Cell{Text: text, Kind: StringCell, Problem: "it holds the spreadsheet error " + Quote(text)}
 }
 
+// IsError reports whether a cell holds the error of a spreadsheet's formula, such as #REF!.
+func (c Cell) IsError() bool { return c.Problem != "" && c == errorCell(c.Text) }
+
 // numberFormat is the part of a cell's format that changes what its number means.
 type numberFormat struct {
 	date, clock, percent bool
