@@ -11,16 +11,21 @@ import (
 type Proposal struct {
 	// Subject names what a row is about, together with SubjectPart if it does not suffice alone.
 	Subject, SubjectPart string
+	// MoreParts follow SubjectPart in a table with a row for each combination of three or more columns.
+	MoreParts []string
 	// The other columns that a mapping can name.
 	Predicate, Source, SourceClass, Confidence, Timestamp, ValidFrom, ValidUntil string
 	// Skipped are the columns that should give no claims, such as row numbers.
 	Skipped []string
 }
 
+// sourceNames are the usual headings of a column of sources.
+var sourceNames = []string{"source", "src", "source_name", "publisher", "reporter", "annotator"}
+
 // Propose suggests a use for the offered columns. stored, if not nil, reports whether a name is a
 // subject already: a column of such names is preferred, because its claims will meet others.
 func (s *Survey) Propose(offered []string, stored func(subject string) bool) (p Proposal) {
-	var free, context []*column // context tells the rows of one subject apart
+	var free []*column
 	for _, c := range s.columns {
 		switch {
 		case !slices.Contains(offered, c.name):
@@ -42,25 +47,33 @@ func (s *Survey) Propose(offered []string, stored func(subject string) bool) (p 
 		}
 		return nil
 	}
-	source := take(&p.Source, true, "source", "src", "source_name", "publisher", "reporter", "annotator")
+	search := subjectSearch{Survey: s, stored: stored}
+	if !s.SourceGiven {
+		search.source = take(&p.Source, true, sourceNames...)
+	}
 	take(&p.SourceClass, true, "source_class")
 	take(&p.Confidence, true, "confidence")
 	take(&p.ValidUntil, false, "valid_until")
-	predicate, timestamp := take(&p.Predicate, true, "predicate"), take(&p.Timestamp, true, "timestamp", "date")
-	context = slices.DeleteFunc([]*column{source, predicate, timestamp, take(&p.ValidFrom, false, "valid_from")}, func(c *column) bool { return c == nil })
+	predicate := take(&p.Predicate, true, "predicate")
+	if !s.TimeGiven {
+		search.timestamp = take(&p.Timestamp, true, "timestamp", "date")
+	}
+	context := []*column{search.source, predicate, search.timestamp, take(&p.ValidFrom, false, "valid_from")}
 	var object string
 	if p.Predicate != "" {
 		take(&object, false, "value", "object")
 	}
-	if take(&p.Subject, true, "subject") == nil {
-		search := subjectSearch{Survey: s, free: free, context: context, source: source, timestamp: timestamp, stored: stored}
+
+	search.named = take(&p.Subject, true, "subject")
+	search.free, search.context = free, slices.DeleteFunc(context, func(c *column) bool { return c == nil })
+	if !search.proposeWithPeriod(&p) {
 		search.propose(&p)
-	} else {
-		search := subjectSearch{Survey: s, free: free, context: context, timestamp: timestamp}
-		search.addTime(&p, s.columns[slices.IndexFunc(s.columns, func(c *column) bool { return c.name == p.Subject })])
+		search.completeGrid(&p)
 	}
+
+	used := append([]string{p.Subject, p.SubjectPart, p.Timestamp, p.ValidFrom, p.ValidUntil}, p.MoreParts...)
 	for _, c := range free {
-		if (object != "" || c.isIndex()) && !slices.Contains([]string{p.Subject, p.SubjectPart, p.Timestamp}, c.name) {
+		if (object != "" || c.isIndex()) && !slices.Contains(used, c.name) {
 			p.Skipped = append(p.Skipped, c.name)
 		}
 	}

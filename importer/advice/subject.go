@@ -14,6 +14,8 @@ import (
 //	from, to, km          both towns are the subject
 //	date, steps           there are no names, so each day is a subject
 //	date, wind, sky       nor are "rain" and "sun" names
+//
+// A period (period.go) or further columns (grid.go) may tell them apart too.
 
 // nameLike matches headings under which things are usually named.
 var nameLike = regexp.MustCompile(`(^|[ _.$-])(name|title|key|code|id|entity|item)$`)
@@ -32,7 +34,9 @@ type subjectSearch struct {
 	// context tells the rows of one subject apart. It has source and timestamp, unless those are nil.
 	free, context     []*column
 	source, timestamp *column
-	stored            func(subject string) bool
+	// named is the column that is called subject, or nil.
+	named  *column
+	stored func(subject string) bool
 	// known has the share of a column's examples that are stored subjects, once they have been looked up.
 	known map[*column]float64
 }
@@ -44,6 +48,11 @@ func identifies(c *column, others ...*column) float64 {
 
 // propose sets the subject, and its second part or its time if it needs one.
 func (s *subjectSearch) propose(p *Proposal) {
+	if s.named != nil {
+		s.addTime(p, s.named)
+		return
+	}
+
 	candidates := s.candidates()
 	times := s.timeColumns(append([]*column{s.timestamp}, s.free...))
 	hasThirdColumn := len(s.columns) > 2 // or else a time would leave none for the values
@@ -101,10 +110,26 @@ func (s *subjectSearch) candidates() []*column {
 	if len(others) == 0 {
 		return candidates
 	}
-	return slices.DeleteFunc(candidates, func(c *column) bool {
+	candidates = slices.DeleteFunc(candidates, func(c *column) bool {
 		return c.holdsNumbers() && !c.holdsTimes() && !s.holdsCodes(c, times, others)
 	})
+	return slices.DeleteFunc(slices.Clone(candidates), func(c *column) bool { return c.mayCite(candidates) })
 }
+
+// mayCite reports whether a column is called like one of sources, and other columns have names that they may speak of.
+// Their rows may then contradict each other, which must not be hidden by making them different subjects.
+func (c *column) mayCite(columns []*column) bool {
+	if !c.isCalledSource() {
+		return false
+	}
+
+	return slices.ContainsFunc(columns, func(other *column) bool {
+		isCategory := distinct(other) < distinct(c) && distinct(c, other) == distinct(c)
+		return !other.isCalledSource() && !other.holdsTimes() && !isCategory
+	})
+}
+
+func (c *column) isCalledSource() bool { return slices.Contains(sourceNames, strings.ToLower(c.name)) }
 
 // lookUp fills known for the best candidates.
 func (s *subjectSearch) lookUp(candidates []*column) {
@@ -153,6 +178,11 @@ func (s *subjectSearch) holdsCodes(c *column, times, others []*column) bool {
 		needed := float64(distinct(context...)) < repeated*float64(s.rows)
 		hasNames := slices.ContainsFunc(others, func(other *column) bool { return !other.holdsTimes() && identifies(other, context...) > unique })
 		return inFront && (needed || !hasNames && len(s.columns) > 2) || needed && !hasNames
+	}
+
+	// Behind times that tell the rows apart, numbers are what was measured then.
+	if slices.ContainsFunc(times, func(time *column) bool { return time.position < c.position && identifies(time) >= nearlyAll }) {
+		return false
 	}
 
 	// Other codes never repeat, and show two of three signs.
@@ -234,7 +264,7 @@ func (s *subjectSearch) addTime(p *Proposal, subject ...*column) bool {
 	for _, time := range s.timeColumns(s.free) {
 		switch {
 		case slices.Contains(subject, time), identifies(subject[0], append(slices.Clip(rest), time)...) < nearlyAll:
-		case !time.times.unfit && s.timestamp == nil:
+		case s.canDate(time):
 			p.Timestamp = time.name
 			return true
 		case len(subject) == 1:
@@ -243,6 +273,11 @@ func (s *subjectSearch) addTime(p *Proposal, subject ...*column) bool {
 		}
 	}
 	return false
+}
+
+// canDate reports whether a column may give the claims their times.
+func (s *subjectSearch) canDate(c *column) bool {
+	return c.holdsTimes() && !c.times.unfit && s.timestamp == nil && !s.TimeGiven
 }
 
 // timeAsSubject makes the subject of the first column of times that tells the rows apart, if there is one.

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"hash/maphash"
 	"maps"
 	"regexp"
@@ -58,6 +57,10 @@ type column struct {
 
 // Survey describes the columns of a table.
 type Survey struct {
+	// SourceGiven and TimeGiven say that the user has named the source, or one time for all claims. No column is then proposed
+	// for that, and one that is called so may be the subject or a part of it.
+	SourceGiven, TimeGiven bool
+
 	columns []*column
 	rows    int
 	first   table.Row
@@ -71,7 +74,7 @@ func NewSurvey(ctx context.Context, t *table.Table, names []string) (*Survey, er
 
 // surveyCells reads rows until it has seen more than some number of cells.
 func surveyCells(ctx context.Context, t *table.Table, names []string, cells int) (*Survey, error) {
-	s, seed, enough := new(Survey), maphash.MakeSeed(), errors.New("enough rows")
+	s, seed := new(Survey), maphash.MakeSeed()
 	for i, name := range names {
 		if name != "" {
 			s.columns = append(s.columns, &column{name: name, position: i, unnamed: t.Unnamed(i)})
@@ -79,7 +82,7 @@ func surveyCells(ctx context.Context, t *table.Table, names []string, cells int)
 	}
 	err := t.Each(ctx, func(row table.Row) error {
 		if s.rows*len(s.columns) > cells {
-			return enough
+			return table.ErrStop
 		}
 		if row.Problem == "" {
 			s.rows++
@@ -92,9 +95,6 @@ func surveyCells(ctx context.Context, t *table.Table, names []string, cells int)
 		}
 		return nil
 	})
-	if errors.Is(err, enough) {
-		err = nil
-	}
 	return s, err
 }
 

@@ -40,7 +40,7 @@ type importFlags struct {
 	// missingPrefix is the prefix of the API key, once the import has found that no subject has it.
 	missingPrefix        string
 	subjectPrefix        string
-	subjectPart          string
+	subjectParts         []string
 	adopt                bool
 	noVouch, ignoreQuota bool
 	mirror, keepErased   bool
@@ -81,7 +81,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.IntVar(&f.workers, "workers", defaultWorkers, "number of concurrent requests")
 	f.declareGuards(flags)
 	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject (default: a mapping is proposed)")
-	flags.StringVar(&f.subjectPart, "subject-part", "", "second column of the subject, if the first does not tell the rows apart")
+	flags.StringArrayVar(&f.subjectParts, "subject-part", nil, "further column of the subject, if the first does not tell the rows apart; may be repeated")
 	flags.StringVar(&f.subjectPrefix, "subject-prefix", "", "text to put before each subject that lacks it, such as a tenant's prefix")
 	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, with the column's name as the predicate")
 	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, if each row is one claim")
@@ -183,11 +183,12 @@ func (f *importFlags) resolveMapping(ctx context.Context, given givenFlags) (map
 	return f.withColumnFlags(m), mapping.CheckSubjectPrefix(f.subjectPrefix)
 }
 
-// withColumnFlags adds the prefix and the second part of the subject and the options for columns to a mapping.
+// withColumnFlags adds the prefix and the further parts of the subject and the options for columns to a mapping.
 func (f *importFlags) withColumnFlags(m mapping.Mapping) mapping.Mapping {
-	if f.subjectPart != "" && m.SubjectColumn != "" {
-		joined := m.SubjectColumn + " and " + f.subjectPart
-		fields := map[string]mapping.Field{joined: {Join: []string{m.SubjectColumn, f.subjectPart}, With: new(" + ")}}
+	parts := slices.DeleteFunc(append([]string{m.SubjectColumn}, f.subjectParts...), func(name string) bool { return name == "" })
+	if len(parts) > 1 && m.SubjectColumn != "" {
+		joined := strings.Join(parts, " and ")
+		fields := map[string]mapping.Field{joined: {Join: parts, With: new(" + ")}}
 		maps.Copy(fields, m.Fields)
 		m.SubjectColumn, m.Fields = joined, fields
 	}

@@ -30,8 +30,8 @@ func flagsFor(ctx context.Context, m mapping.Mapping, edition bool) (flags *pfla
 	for _, c := range m.Keep {
 		f.keep = append(f.keep, c.Column+"="+cmp.Or(c.If, c.Unless))
 	}
-	if parts := m.Fields[f.mapping.SubjectColumn].Join; len(parts) == 2 {
-		f.mapping.SubjectColumn, f.subjectPart = parts[0], parts[1]
+	if parts := m.Fields[f.mapping.SubjectColumn].Join; len(parts) > 1 {
+		f.mapping.SubjectColumn, f.subjectParts = parts[0], parts[1:]
 	}
 	f.addColumnFlags("", mapping.ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split, ShortYears: m.ShortYears})
 	for _, name := range slices.Sorted(maps.Keys(m.Columns)) {

@@ -181,6 +181,7 @@ func (f *importFlags) propose(a *shell.App, cmd *cobra.Command, file *table.File
 	free := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(given, name) })
 	ctx, cancel := context.WithTimeout(cmd.Context(), lookupTime)
 	defer cancel()
+	survey.SourceGiven, survey.TimeGiven = f.hasSource(), flags.Changed("timestamp")
 	p := survey.Propose(free, storedSubjects(ctx, a))
 	if p.Subject == "" {
 		return nil, shell.Usage(fmt.Errorf("no column seems to name what the rows are about: add --subject-column; the columns are %s", table.List(t.Columns)))
@@ -199,9 +200,11 @@ func (f *importFlags) propose(a *shell.App, cmd *cobra.Command, file *table.File
 			return nil, err
 		}
 	}
-	values := slices.DeleteFunc(free, func(name string) bool {
-		return slices.Contains(p.Skipped, name) || slices.Contains(slices.Collect(maps.Values(roles)), name)
-	})
+	taken := slices.Concat(p.Skipped, slices.Collect(maps.Values(roles)))
+	if roles["subject-part"] != "" {
+		f.subjectParts, taken = append(f.subjectParts, p.MoreParts...), append(taken, p.MoreParts...)
+	}
+	values := slices.DeleteFunc(free, func(name string) bool { return slices.Contains(taken, name) })
 
 	if len(m.ValueColumns) > 0 || m.ObjectColumn != "" { // the user has chosen them
 		return nil, f.proposeValues(flags, values)
