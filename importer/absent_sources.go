@@ -75,20 +75,13 @@ func (t *Transaction) findAbsentSources(ctx context.Context, e *Edition) (absent
 }
 
 // lastEditedBy returns a source if its current edition is that of an import and still has claims, and else nil.
-func (t *Transaction) lastEditedBy(ctx context.Context, hash, id assertion.Hash) (source *v1.ImportSource, _ error) {
-	_, err := basis.EachImport(ctx, t.node, &hash, func(made *v1.Import) (bool, error) {
-		if made.State == v1.ImportUndone || made.Sources[0].Edition == nil {
-			return true, nil
-		}
-		if made.ID == id {
-			source = &made.Sources[0]
-		}
-		return false, nil
-	})
-	if source == nil || err != nil {
+func (t *Transaction) lastEditedBy(ctx context.Context, hash, id assertion.Hash) (*v1.ImportSource, error) {
+	latest, _, err := basis.LatestEdition(ctx, t.node, hash)
+	if latest == nil || latest.ID != id {
 		return nil, err
 	}
 
+	source := &latest.Sources[0]
 	if states, err := t.HasClaims(ctx, source); !states {
 		return nil, err
 	}

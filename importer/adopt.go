@@ -96,7 +96,7 @@ func (a *adopter) prepareSource(ctx context.Context) error {
 	if m.SourceColumn != "" || a.plan.Claims == 0 || a.options.Adopt || isDOI { // the name may vary or change
 		return nil
 	}
-	imported, err := a.latestImport(ctx, name)
+	imported, err := basis.LatestImport(ctx, a.earlier, client.SourceHash(name))
 	if err != nil {
 		return err
 	}
@@ -111,17 +111,6 @@ func (a *adopter) prepareSource(ctx context.Context) error {
 	}
 	_, err = a.settingsOf(ctx, name)
 	return err
-}
-
-// latestImport returns the latest import of a source that was not undone, or nil.
-func (a *adopter) latestImport(ctx context.Context, source string) (latest *v1.Import, err error) {
-	_, err = basis.EachImport(ctx, a.earlier, new(client.SourceHash(source)), func(made *v1.Import) (bool, error) {
-		if made.State != v1.ImportUndone {
-			latest = made
-		}
-		return latest == nil, nil
-	})
-	return latest, err
 }
 
 // needsSpellings reports whether adoptSpellings will ask the cluster about some rows.

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/importer/basis"
 	"github.com/stemedb/stemedb/importer/mapping"
 	"github.com/stemedb/stemedb/importer/table"
 )
@@ -99,7 +100,7 @@ func (a *adopter) importedClaims(ctx context.Context, source string) ([]v1.Asser
 	}
 	importedUntil := uint64(math.MaxUint64) // what the signer has stored after the last import was made by hand
 	if a.plan.Mapping().SourceColumn == "" {
-		latest, err := a.latestImport(ctx, source)
+		latest, err := basis.LatestImport(ctx, a.earlier, client.SourceHash(source))
 		if err != nil {
 			return nil, err
 		}

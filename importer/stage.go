@@ -14,7 +14,6 @@ import (
 	"github.com/stemedb/stemedb/importer/compare"
 	"github.com/stemedb/stemedb/importer/delivery"
 	"github.com/stemedb/stemedb/importer/mapping"
-	"github.com/stemedb/stemedb/importer/table"
 )
 
 // smallEdition is the largest number of new claims that is sent without checking the quotas first. The check would
@@ -241,33 +240,21 @@ func (t *Transaction) Withdraw(ctx context.Context, source v1.ImportSource) erro
 	if err != nil {
 		return err
 	}
-	edition := assertion.ImportStep{Source: source.SourceHash, Timestamp: uint64(time.Now().Unix())}
-	current, err := basis.EachImport(ctx, t.node, &source.SourceHash, func(made *v1.Import) (bool, error) {
-		latest := made.Sources[0].Edition
-		if made.State == v1.ImportUndone || latest == nil {
-			return true, nil
-		}
-		edition.Timestamp = max(edition.Timestamp, latest.Timestamp)
-		return false, nil
-	})
+
+	latest, current, err := basis.LatestEdition(ctx, t.node, source.SourceHash)
 	if err != nil {
 		return err
 	}
 	t.setBasis(source.SourceHash, source.Name, current)
-	var stored []assertion.Hash
-	seen := map[assertion.Question]bool{}
-	for a, err := range t.node.All(ctx, client.Query{Source: &source.SourceHash, Agent: &by.agent, IncludeRetracted: true, Limit: v1.MaxLimit}) {
-		if err != nil {
-			return fmt.Errorf("read its claims: %w", err)
-		}
+	edition := assertion.ImportStep{Source: source.SourceHash, Timestamp: uint64(time.Now().Unix())}
+	if latest != nil {
+		edition.Timestamp = max(edition.Timestamp, latest.Sources[0].Edition.Timestamp)
+	}
 
-		q := assertion.Question{Subject: a.Subject, Predicate: a.Predicate}
-		if !seen[q] && mapping.WasSet(a.Signed()) {
-			return fmt.Errorf("that would retract the value that was set for %s of %s; unset it first, or keep the source, or run: stemectl source retract %s --reason TEXT",
-				table.Quote(a.Predicate), table.Quote(a.Subject), table.ShellWord(source.Name))
-		}
-		seen[q] = true
-		stored = append(stored, a.Hash)
+	claims := t.node.All(ctx, client.Query{Source: &source.SourceHash, Agent: &by.agent, IncludeRetracted: true, Limit: v1.MaxLimit})
+	stored, err := compare.ToPrune(ctx, source.Name, claims, &basis.ClusterLookup{Node: t.node})
+	if err != nil {
+		return err
 	}
 	edition.Removed = uint64(len(stored))
 	if err := t.beginEdition(ctx); err != nil {

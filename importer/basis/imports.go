@@ -37,3 +37,25 @@ func EachImport(ctx context.Context, node ImportLister, source *assertion.Hash, 
 		cursor = page.NextCursor
 	}
 }
+
+// LatestImport returns the latest import of a source that was not undone, or nil.
+func LatestImport(ctx context.Context, node ImportLister, source assertion.Hash) (latest *v1.Import, _ error) {
+	_, err := EachImport(ctx, node, &source, func(made *v1.Import) (bool, error) {
+		if made.State != v1.ImportUndone {
+			latest = made
+		}
+		return latest == nil, nil
+	})
+	return latest, err
+}
+
+// LatestEdition is like LatestImport, but passes over plain imports. It also returns the hash of that edition.
+func LatestEdition(ctx context.Context, node ImportLister, source assertion.Hash) (latest *v1.Import, edition assertion.Hash, err error) {
+	edition, err = EachImport(ctx, node, &source, func(made *v1.Import) (bool, error) {
+		if made.State != v1.ImportUndone && made.Sources[0].Edition != nil {
+			latest = made
+		}
+		return latest == nil, nil
+	})
+	return latest, edition, err
+}

@@ -28,10 +28,14 @@ type Reader interface {
 	SigningKeys(ctx context.Context, agent *assertion.AgentID, want client.Consistency) ([]v1.SigningKey, error)
 	CheckBlocks(ctx context.Context, r v1.BlockCheckRequest) (*v1.BlockCheckResponse, error)
 	SourceUnchanged(ctx context.Context, source assertion.Hash, since uint64) (bool, error)
-	// Description returns the description that a predicate will have when the edition counts, or nil.
-	Description(ctx context.Context, predicate string) (*assertion.Schema, error)
-	// Preferred returns the sources that a predicate will prefer then.
+	Describer
+	// Preferred returns the sources that a predicate will prefer when the edition counts.
 	Preferred(ctx context.Context, predicate string) ([]assertion.Hash, error)
+}
+
+// Describer returns the description that a predicate will have when the edition counts, or nil.
+type Describer interface {
+	Description(ctx context.Context, predicate string) (*assertion.Schema, error)
 }
 
 // Options are what a user or a job chooses for an edition.

@@ -1,11 +1,14 @@
 package compare
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/importer/mapping"
 )
 
@@ -33,6 +36,19 @@ func (c *cluster) write(values string, by assertion.AgentID) {
 	}
 }
 
+// all yields the claims, newest first.
+func (c *cluster) all(yield func(*v1.Assertion, error) bool) {
+	page, err := c.Query(context.Background(), client.Query{Source: &atlas, Limit: v1.MaxLimit})
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	for _, a := range page.Assertions {
+		if !yield(&a, nil) {
+			return
+		}
+	}
+}
+
 func TestAnEditionRetractsNoValueThatWasSet(t *testing.T) {
 	one := assertion.Schema{Values: assertion.ValuesOne}
 	many, changes := assertion.Schema{Values: assertion.ValuesMany}, assertion.Schema{Values: assertion.ValuesOne, Changes: true}
@@ -48,6 +64,8 @@ func TestAnEditionRetractsNoValueThatWasSet(t *testing.T) {
 		"it was unset":               {schema: one, stored: "x! -"},
 		"an import has replaced it":  {schema: one, stored: "x! y"},
 		"an import has added to it":  {schema: many, stored: "x! y", file: "b,y", stops: true},
+		"it lies below additions":    {schema: many, stored: "x! y z", stops: true},
+		"it was unset and added to":  {schema: many, stored: "x! - y"},
 		"a list has replaced it":     {schema: many, stored: "x! y*"},
 		"it stays as history":        {schema: changes, stored: "x!", file: "b,y"},
 		"its history would end":      {schema: changes, stored: "x!", stops: true},
@@ -64,6 +82,14 @@ func TestAnEditionRetractsNoValueThatWasSet(t *testing.T) {
 		stopped := errors.Is(err, ErrNoEdition) && strings.Contains(err.Error(), `for "v" of "b"`)
 		if stopped != test.stops || err != nil && !stopped {
 			t.Errorf("%s: got %v", name, err)
+		}
+		if test.file != "" || test.takeOver {
+			continue
+		}
+
+		hashes, err := ToPrune(t.Context(), "atlas", c.all, c)
+		if (err != nil) != test.stops || err == nil && len(hashes) != len(c.claims) {
+			t.Errorf("%s: pruning gives %d of %d claims, and %v", name, len(hashes), len(c.claims), err)
 		}
 	}
 }

@@ -75,14 +75,12 @@ func hasColumn(t *table.Table, name string) bool {
 
 // LastImport returns a source's part in its latest import that was not undone, or nil. If Find has no settings for such a
 // source, an older version or another team has imported it, and may have left columns out on purpose.
-func LastImport(ctx context.Context, node basis.ImportLister, source string) (last *v1.ImportSource, _ error) {
-	_, err := basis.EachImport(ctx, node, new(client.SourceHash(table.CleanName(source))), func(made *v1.Import) (bool, error) {
-		if made.State != v1.ImportUndone {
-			last = &made.Sources[0]
-		}
-		return last == nil, nil
-	})
-	return last, err
+func LastImport(ctx context.Context, node basis.ImportLister, source string) (*v1.ImportSource, error) {
+	last, err := basis.LatestImport(ctx, node, client.SourceHash(table.CleanName(source)))
+	if last == nil {
+		return nil, err
+	}
+	return &last.Sources[0], nil
 }
 
 // UnknownMapping is the note on a source that has a LastImport, but no settings.
