@@ -3,6 +3,7 @@ package basis
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
@@ -12,6 +13,12 @@ import (
 	"github.com/stemedb/stemedb/importer/table"
 )
 
+// StoredDates is the part of a source's stored settings by which its next file is read, whatever the mapping is.
+type StoredDates struct {
+	// DateOrders has the order of day and month in each column that has proved one or was given one.
+	DateOrders map[string]table.DateFormat `yaml:"date_orders,omitempty"`
+}
+
 // StoredDates.DateOrders has LastDay under PeriodEnds if the source's periods include their last days. Version 0.10
 // ignores such an entry, whereas a new key would make all the settings unreadable to it.
 const (
@@ -19,37 +26,30 @@ const (
 	LastDay    table.DateFormat = "last_day"
 )
 
-// Layout is what a source's settings say about its last file.
+// Layout is what a source's settings say about its last file, whatever the mapping is.
 type Layout struct {
-	Columns []string
-	// LastDays says that its periods include their last days.
-	LastDays bool
+	Columns     []string `yaml:"file_columns"`
+	StoredDates `yaml:",inline"`
+	// LastDays says that its periods include their last days. DateOrders has no entry for that.
+	LastDays bool `yaml:"-"`
 }
 
 // LastLayout returns the layout of a source's last file. It is empty if that is not known.
-func (b *ClusterLookup) LastLayout(ctx context.Context, source string) (Layout, error) {
-	stored, err := b.storedSettings(ctx, source)
-	return Layout{stored.Columns, stored.DateOrders[PeriodEnds] == LastDay}, err
-}
-
-// storedSettings is the part of a source's settings that holds whatever the mapping is.
-type storedSettings struct {
-	Columns     []string `yaml:"file_columns"`
-	StoredDates `yaml:",inline"`
-}
-
-func (b *ClusterLookup) storedSettings(ctx context.Context, source string) (stored storedSettings, _ error) {
+func (b *ClusterLookup) LastLayout(ctx context.Context, source string) (last Layout, _ error) {
 	if b.Node == nil || source == "" {
-		return stored, nil
+		return last, nil
 	}
 
 	text, _, err := SettingsText(ctx, b, source)
 	err = unlessRefused(err)
 	if err != nil {
-		return stored, fmt.Errorf("look up how the source %s was last read: %w", table.Quote(source), err)
+		return last, fmt.Errorf("look up how the source %s was last read: %w", table.Quote(source), err)
 	}
-	_ = yaml.Unmarshal([]byte(text), &stored) // settings that were erased say nothing
-	return stored, nil
+
+	_ = yaml.Unmarshal([]byte(text), &last) // settings that were erased say nothing
+	last.LastDays = last.DateOrders[PeriodEnds] == LastDay
+	maps.DeleteFunc(last.DateOrders, func(_ string, order table.DateFormat) bool { return !order.IsOrder() })
+	return last, nil
 }
 
 // HasSubject reports whether an imported source has claims on a subject that are not retracted.

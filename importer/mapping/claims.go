@@ -234,6 +234,9 @@ func (p *Plan) cleaned(column *valueColumn, cell table.Cell) table.Cell {
 	if p.mapper.null != nil && p.mapper.null.MatchString(text) {
 		return table.Cell{}
 	}
+	if cell.IsError() {
+		return replaceError(cell, p.mapper.rules)
+	}
 	for _, r := range p.mapper.rules {
 		text = r.apply(text)
 	}

@@ -3,7 +3,6 @@ package mapping
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"math/big"
 	"slices"
@@ -193,26 +192,17 @@ func (p *Plan) applyBasis(ctx context.Context, c *valueColumn) error {
 // readDescriptions has the Basis read the descriptions of the file's predicates in one request. Of a
 // table with a predicate column, it takes those of the first rows. Any others are read as they turn up.
 func (p *Plan) readDescriptions(ctx context.Context) error {
-	const firstRows = 100
-	var names []string
 	if p.predicate.name == "" {
+		var names []string
 		for _, object := range p.objects {
 			names = append(names, object.name)
 		}
 		return p.Basis.ReadDescriptions(ctx, names)
 	}
-	enough, rows := errors.New("enough rows"), 0
-	err := p.table.Each(ctx, func(row table.Row) error {
-		if name := table.CleanName(row.Cell(p.predicate.index).Text); row.Problem == "" && !slices.Contains(names, name) {
-			names = append(names, strings.Clone(name))
-		}
-		rows++
-		if rows == firstRows {
-			return enough
-		}
-		return nil
-	})
-	if err != nil && !errors.Is(err, enough) {
+
+	const mostNames = 100
+	names, err := p.table.FirstNames(ctx, p.predicate.index, mostNames)
+	if err != nil {
 		return err
 	}
 	return p.Basis.ReadDescriptions(ctx, names)

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/stemedb/stemedb/importer/basis"
 	"github.com/stemedb/stemedb/importer/table"
 )
 
@@ -131,11 +130,11 @@ func (p *Plan) rememberedOrders(ctx context.Context, columns []*valueColumn) (ma
 		return orders, nil
 	}
 	for _, source := range slices.Sorted(maps.Keys(orders)) {
-		remembered, err := p.lookup.DateOrders(ctx, source)
+		last, err := p.lookup.LastLayout(ctx, source)
 		if err != nil {
 			return nil, err
 		}
-		maps.Copy(orders[source], remembered)
+		maps.Copy(orders[source], last.DateOrders)
 	}
 	return orders, nil
 }
@@ -297,11 +296,8 @@ func (d *dateColumn) remarks(years table.ShortYears) (remarks []string) {
 // file has proved or was given. The caller must not change them.
 // They also say whether last days count.
 func (p *Plan) DateOrders(source string) DateOrders {
-	if !p.lastDays {
-		return p.dateOrders[source]
+	if p.lastDays {
+		return withLastDays(p.dateOrders[source])
 	}
-
-	orders := DateOrders{basis.PeriodEnds: basis.LastDay}
-	maps.Copy(orders, p.dateOrders[source])
-	return orders
+	return p.dateOrders[source]
 }

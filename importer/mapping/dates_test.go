@@ -36,13 +36,12 @@ func (*knownCluster) UsedTime(context.Context, string, string, []uint64) (uint64
 	return 0, nil
 }
 
-func (c *knownCluster) DateOrders(_ context.Context, source string) (map[string]table.DateFormat, error) {
+func (c *knownCluster) LastLayout(_ context.Context, source string) (basis.Layout, error) {
 	c.requests++
-	return c.orders[source], nil
-}
-
-func (c *knownCluster) LastLayout(context.Context, string) (basis.Layout, error) {
-	return c.layout, nil
+	last := c.layout
+	last.DateOrders = c.orders[source]
+	last.LastDays = last.LastDays || last.DateOrders[basis.PeriodEnds] == basis.LastDay
+	return last, nil
 }
 
 func (c *knownCluster) HasSubject(_ context.Context, _, subject string) (bool, error) {

@@ -16,8 +16,6 @@ type Lookup interface {
 	History
 	// Description returns that of a predicate, or nil.
 	Description(ctx context.Context, predicate string) (*assertion.Schema, error)
-	// DateOrders returns the orders of day and month in a source's earlier files, by column.
-	DateOrders(ctx context.Context, source string) (map[string]table.DateFormat, error)
 	// UsedTime returns the first of some times with which a source has dated an edition or a claim on a subject, or 0.
 	UsedTime(ctx context.Context, source, subject string, times []uint64) (uint64, error)
 }

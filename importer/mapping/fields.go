@@ -200,6 +200,9 @@ func (f *compiledField) compute(inputs []table.Cell, missing []string) (cell tab
 	}
 	items, bytesLeft := cell.Items(""), f.maxBytes
 	for i, item := range items {
+		if item.IsError() {
+			items[i] = f.replaceError(item)
+		}
 		if item.Problem != "" || !hasValue(item) {
 			continue
 		}
@@ -230,6 +233,15 @@ func (f *compiledField) compute(inputs []table.Cell, missing []string) (cell tab
 		return table.ListOf(items), unlisted
 	}
 	return items[0], unlisted
+}
+
+// replaceError returns what the field's rules or its lookup put in place of a spreadsheet's error. Otherwise does not apply.
+func (f *compiledField) replaceError(cell table.Cell) table.Cell {
+	cell = replaceError(cell, f.rules)
+	if replacement, listed := f.Lookup[cell.Text]; listed {
+		return table.Cell{Text: replacement, Kind: table.Untyped}
+	}
+	return cell
 }
 
 func (f *compiledField) tooLong(remedy string) table.Cell {

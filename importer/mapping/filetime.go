@@ -146,7 +146,7 @@ func (p *Plan) findUsedTime(ctx context.Context, times []uint64) (used uint64, _
 	}
 
 	const mostRows = 5
-	enough, asked := errors.New("enough rows"), 0
+	asked := 0
 	err := p.table.Each(ctx, func(row table.Row) (err error) {
 		hasValue := slices.ContainsFunc(p.objects, func(f field) bool { return row.Cell(f.index).Trimmed() != "" })
 		if row.Problem != "" || !hasValue || p.Subject(row) == "" {
@@ -156,13 +156,10 @@ func (p *Plan) findUsedTime(ctx context.Context, times []uint64) (used uint64, _
 		used, err = p.lookup.UsedTime(ctx, p.Source(row), p.Subject(row), times)
 		asked++
 		if err == nil && (used != 0 || asked == mostRows) {
-			return enough
+			return table.ErrStop
 		}
 		return err
 	})
-	if errors.Is(err, enough) {
-		return used, nil
-	}
 	return used, err
 }
 

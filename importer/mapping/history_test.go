@@ -20,12 +20,14 @@ func TestASecondHeaderIsRecognised(t *testing.T) {
 		"day,s,v Mon,a,1 s,v b,3":             "line 3 looks like a second header",
 		"s,v,2023 a,1,2 s,2023,2024 b,3,4":    "line 3 looks like a second header",
 		"s,w a,2 s,v,w b,3,4":                 "line 3 is a second header",
+		"s,w a,2 c,4 s,v,x b,3,4":             "line 4 is a second header",
 
-		"s,v,w a,1,2 s,v b,3":       "", // which leaves v in its place
-		"s,v,w a,v,w b,v, c,,w":     "", // ticked boxes
-		"s,v,w,x,y a,1,2,w,v":       "",
-		"s,v,1,2 a,1,2,1 b,2,1,2":   "",
-		"s,v a,text s,other b,more": "",
+		"s,v,w a,1,2 s,v b,3":                "", // which leaves v in its place
+		"s,v,w a,v,w b,v, c,,w":              "", // ticked boxes
+		"s,v,w,x,y a,1,2,w,v":                "",
+		"s,Oslo height,94 by,us s,v,x b,3,4": "", // what is said about the table
+		"s,v,1,2 a,1,2,1 b,2,1,2":            "",
+		"s,v a,text s,other b,more":          "",
 	} {
 		_, err := planOf(mappingWith(t, ""), strings.ReplaceAll(rows, " ", "\n"))
 		if !strings.HasPrefix(message(err), want) || (err == nil) != (want == "") {
@@ -35,6 +37,9 @@ func TestASecondHeaderIsRecognised(t *testing.T) {
 
 	_, results := answered(t, "", "s,w,v\na,1,2\ns,v,x\nb,3,4\n", nil, false)
 	same(t, "the ways on", results, []string{"a v='2'", "b v='3'", "a v='2'; s v='x'; b v='4'"})
+
+	_, results = answered(t, "value_columns: [v], fields: {v: {from: [v, x, y]}}", "s,w,v\na,1,2\ns,w,x,y\nb,1,3,4\n", nil, false)
+	same(t, "the ways on if the second header fits better", results, []string{"a v='2'", "b v='3'"})
 }
 
 func TestARememberedDecimalMarkYieldsToProof(t *testing.T) {
@@ -146,6 +151,39 @@ func TestLastDaysCountIfPeriodsFollowDayByDay(t *testing.T) {
 			t.Errorf("%s: got %s, want the end %s", c.name, got, c.want)
 		}
 		same(t, c.name+" is remembered", plan.DateOrders("survey")[basis.PeriodEnds] == basis.LastDay, c.want != "2024-12-31")
+	}
+}
+
+func TestAFileWithoutEndsPassesOnThatLastDaysCount(t *testing.T) {
+	cluster := &knownCluster{orders: map[string]DateOrders{"bus": {basis.PeriodEnds: basis.LastDay}}}
+	plan, err := plainImport(t, "source_column: by", "s,v,by a,8,rail b,9,bus", cluster)
+	if err != nil {
+		t.Fatal(err)
+	}
+	same(t, "a source whose last days count", plan.DateOrders("bus")[basis.PeriodEnds], basis.LastDay)
+	same(t, "another source", plan.DateOrders("rail")[basis.PeriodEnds], "")
+}
+
+func TestOnlyARuleForASpreadsheetErrorRewritesIt(t *testing.T) {
+	const refused = "it holds the spreadsheet error"
+	for keys, want := range map[string]string{
+		`normalize: ['#DIV/0!=0'], object_type: number`:        "a v=0",
+		`normalize: ['^#=none']`:                               "a v='none'",
+		`normalize: ['(\d+)=$1']`:                              refused,
+		`normalize: ['\d=some']`:                               refused,
+		`normalize: ['(.+)=$1 kg']`:                            refused,
+		`fields: {v: {from: v, normalize: '#DIV/0!=none'}}`:    "a v='none'",
+		`fields: {v: {from: v, normalize: '\d+'}}`:             refused,
+		`fields: {v: {from: v, lookup: {'#DIV/0!': none}}}`:    "a v='none'",
+		`fields: {v: {from: v, lookup: {x: y}, otherwise: z}}`: refused,
+	} {
+		plan, err := planOf(mappingWith(t, keys), "s,v\na,#DIV/0!\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := outcomes(t, plan)[0]; !strings.Contains(got, want) {
+			t.Errorf("%s gives %s, want %s", keys, got, want)
+		}
 	}
 }
 

@@ -5,10 +5,12 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
 
+	"github.com/stemedb/stemedb/importer/basis"
 	"github.com/stemedb/stemedb/importer/spill"
 	"github.com/stemedb/stemedb/importer/table"
 )
@@ -19,7 +21,7 @@ import (
 //	day pass, 9, 2025-01-01, 2025-12-31
 //
 // If every period that follows another of its subject begins on the day after that one's end, last days count.
-// They also count if they did in the source's last file, unless a period now begins on the very day on which another ends.
+// They also count if they did in the source's last file with ends, unless a period now begins on the very day on which another ends.
 
 const lastDaysCount = "the last day counts, since the source's periods begin on the day after the end of another"
 
@@ -49,7 +51,7 @@ func (s *successions) add(periods []dayRange) {
 // findLastDays decides whether the periods include their last days.
 func (p *Plan) findLastDays(ctx context.Context) error {
 	if p.validUntil.name == "" {
-		return nil
+		return p.passOnLastDays(ctx)
 	}
 
 	found, err := p.countSuccessions(ctx)
@@ -64,6 +66,35 @@ func (p *Plan) findLastDays(ctx context.Context) error {
 	last, err := p.Mapping().lastLayout(ctx, p.table, p.lookup)
 	p.lastDays = last.LastDays
 	return err
+}
+
+// passOnLastDays has the sources of a file without ends remember whether last days count, since its settings replace theirs.
+func (p *Plan) passOnLastDays(ctx context.Context) error {
+	if p.lookup == nil || p.dateOrders == nil { // which it is if there are too many sources
+		return nil
+	}
+
+	sources, err := p.Mapping().firstSources(ctx, p.table, maxRememberedSources)
+	if err != nil {
+		return err
+	}
+	for _, source := range sources {
+		last, err := p.lookup.LastLayout(ctx, source)
+		if err != nil {
+			return err
+		}
+		if last.LastDays {
+			p.dateOrders[source] = withLastDays(p.dateOrders[source])
+		}
+	}
+	return nil
+}
+
+// withLastDays returns a copy of some orders which also says that last days count.
+func withLastDays(orders DateOrders) DateOrders {
+	with := DateOrders{basis.PeriodEnds: basis.LastDay}
+	maps.Copy(with, orders)
+	return with
 }
 
 func (p *Plan) countSuccessions(ctx context.Context) (found successions, _ error) {

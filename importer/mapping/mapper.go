@@ -167,3 +167,15 @@ func (r rule) apply(value string) string {
 	}
 	return string(r.pattern.ExpandString(nil, r.template, value, match))
 }
+
+// replaceError returns what a rule puts in place of a spreadsheet's error, or else the cell as it is. The rule must match the
+// error from its beginning and take nothing out of it, or one that picks digits would make 0 of #DIV/0!.
+func replaceError(cell table.Cell, rules []rule) table.Cell {
+	for _, r := range rules {
+		match := r.pattern.FindStringIndex(cell.Text)
+		if match != nil && match[0] == 0 && !strings.Contains(r.template, "$") {
+			return table.Cell{Text: r.template, Kind: table.Untyped}
+		}
+	}
+	return cell
+}

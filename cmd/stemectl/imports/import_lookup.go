@@ -8,7 +8,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/importer/basis"
-	"github.com/stemedb/stemedb/importer/table"
 )
 
 // plainLookup is the mapping.Lookup of an import that is no edition. It connects only when it is asked,
@@ -24,12 +23,6 @@ type plainLookup struct {
 
 func (l *plainLookup) Description(ctx context.Context, predicate string) (*assertion.Schema, error) {
 	return askCluster(ctx, l, func(ctx context.Context) (*assertion.Schema, error) { return l.cluster.Description(ctx, predicate) })
-}
-
-func (l *plainLookup) DateOrders(ctx context.Context, source string) (map[string]table.DateFormat, error) {
-	return askCluster(ctx, l, func(ctx context.Context) (map[string]table.DateFormat, error) {
-		return l.cluster.DateOrders(ctx, source)
-	})
 }
 
 func (l *plainLookup) UsedTime(ctx context.Context, source, subject string, times []uint64) (uint64, error) {

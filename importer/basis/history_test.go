@@ -25,8 +25,8 @@ func TestDateOrdersAreThoseOfTheStoredSettings(t *testing.T) {
 		{http.StatusUnauthorized, "map[]", true},
 	} {
 		b := &ClusterLookup{Node: nodeWith(t, func(*http.Request) any { return c.answer })}
-		if orders, err := b.DateOrders(t.Context(), "survey"); fmt.Sprint(orders) != c.want || (err != nil) != c.fails {
-			t.Errorf("%+v gives %v and %v, want %s", c.answer, orders, err, c.want)
+		if last, err := b.LastLayout(t.Context(), "survey"); fmt.Sprint(last.DateOrders) != c.want || (err != nil) != c.fails {
+			t.Errorf("%+v gives %v and %v, want %s", c.answer, last.DateOrders, err, c.want)
 		}
 	}
 }
