@@ -4299,7 +4299,7 @@ export interface components {
             agents: number;
             /** @description Counts those of them whose answer depends on the source. */
             changed: number;
-            /** @description Counts the claims on the source. */
+            /** @description Counts the claims on the source. If it has over 10,000, those that were retracted or replaced are left out. */
             claims: number;
             /** @description Counts the questions of all pages. */
             compared?: number;
@@ -5833,7 +5833,7 @@ export interface components {
         };
         /** @description A record of another log. */
         RestoreRecord: {
-            /** @description An erasure which overrules does not list the decisions, aliases and other records that it took. The cluster then erases all of its own that have one of the names, except claims. */
+            /** @description An erasure which overrules does not list the decisions, aliases and other records that it took. The cluster then erases all of its own that have one of the names or prefixes, except claims. */
             by_name?: boolean;
             /** @description The entry of the other log that had the record. Decisions share a log entry here only with records that have the same index. */
             log_index?: number;
