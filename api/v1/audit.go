@@ -40,10 +40,10 @@ type AuditRecord struct {
 	CitesAll bool `json:"cites_all,omitempty"`
 	// ConsoleScan says that the console has made the read for itself, as to fill a chooser, and has not shown its claims.
 	ConsoleScan bool `json:"console_scan,omitempty"`
-	// FollowedReferences says that a condition or a column passed through a reference, or that the response listed
+	// FollowedReferences says that a condition or a column passed through a reference, or the response listed
 	// those to a subject. The read may then have reached any subject that its API key can see.
 	FollowedReferences bool `json:"followed_references,omitempty"`
-	// MayCover says that the read may have shown the subject that was searched for, but that its record cannot tell,
+	// MayCover says that the read may have shown the subject that was searched for, but its record cannot tell,
 	// as for a table, a list of decisions or the answer on a broader subject.
 	MayCover bool `json:"may_cover,omitempty"`
 	// Gap is present if the record stands for no read, but for a time from which reads may be missing.
