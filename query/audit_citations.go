@@ -36,10 +36,7 @@ func AppendCited(hashes []assertion.Hash, response any) []assertion.Hash {
 func CitesAll(response any) bool {
 	switch body := response.(type) {
 	case *v1.SearchResponse:
-		return body.Context == nil && !slices.ContainsFunc(body.Hits, func(hit v1.SearchHit) bool {
-			hasCitedValue := hit.Value != nil && len(hit.Value.Sources) > 0
-			return !hasCitedValue && isUncited(hit.Answer)
-		})
+		return body.Context == nil && !slices.ContainsFunc(body.Hits, hitHasUncited)
 	case *v1.FindResponse:
 		return !slices.ContainsFunc(body.Matches, func(match v1.FindMatch) bool {
 			return slices.ContainsFunc(match.Answers, func(answer v1.Answer) bool { return isUncited(&answer) })
@@ -56,8 +53,24 @@ func CitesAll(response any) bool {
 		return !slices.ContainsFunc(body.Subjects, func(name v1.Spelling) bool { return name.Label != "" || len(name.Rows) > 0 })
 	case *v1.TextResponse:
 		return body.Replaced == nil
+	case *v1.DecisionReport: // whose candidates and previews show answers without their claims
+		return len(body.Candidates) == 0 && !slices.ContainsFunc(body.Offers, func(offer v1.RuleOffer) bool { return offer.Preview != nil })
 	}
 	return false
+}
+
+// hitHasUncited is isUncited for all answers of a hit. A passage also has its reply, and the facts drawn from both.
+func hitHasUncited(hit v1.SearchHit) bool {
+	hasCitedValue := hit.Value != nil && len(hit.Value.Sources) > 0
+	if !hasCitedValue && isUncited(hit.Answer) {
+		return true
+	}
+
+	uncitedFact := func(fact v1.Drawn) bool { return isUncited(&fact.Answer) }
+	uncitedReply := func(reply v1.Reply) bool {
+		return isUncited(&reply.Answer) || slices.ContainsFunc(reply.Drawn, uncitedFact)
+	}
+	return slices.ContainsFunc(hit.Drawn, uncitedFact) || slices.ContainsFunc(hit.Reply, uncitedReply)
 }
 
 // isUncited reports whether an answer is missing, or shows a value while it cites no claim on its question.

@@ -194,11 +194,11 @@ func TestARecordIsSearchedByWhatItsRouteDeclares(t *testing.T) {
 			"/v1/decisions", "/v1/decisions/history", "/v1/feed", "/v1/directory?subject=hills/B", "/v1/search?q=x", "/v1/admin/gold",
 			"/v1/answer?subject=hills", "/v1/answer?subject=Beinn", "/v1/query?subject=hills&lens=recency", "/v1/query?subject=hills&[erased]",
 			"/v1/table?subject=hi", "/v1/watch?subject=hills/*", "/v1/export?[erased]", "/v1/verdicts?subject=hills/B&by=height", "/v1/follow?subject=huts",
-			"/v1/decisions/report", "/v1/sources/ab/impact", "/v1/subjects/{name}", "/v1/a-later-route?subject=lakes", "[erased]",
+			"/v1/decisions/report?preview=false", "/v1/sources/ab/impact", "/v1/subjects/{name}", "/v1/a-later-route?subject=lakes", "[erased]",
 		},
 		notFound: {
 			"/v1/answer?subject=hills/Be", "/v1/query?subject=hills", "/v1/query", "/v1/audit/acts?subject=hills/Ben", "/v1/assertions/ab",
-			"/v1/table?subject=hi&exact=true", "/v1/watch?subject=lakes/*", "/v1/verdicts", "/v1/decisions/report?preview=false", "/v1/sources/ab",
+			"/v1/table?subject=hi&exact=true", "/v1/watch?subject=lakes/*", "/v1/verdicts", "/v1/sources/ab",
 			"/v1/concepts/aliases", "/v1/search?q=x&subject=lakes/*", "/v1/follow?subject=lakes/Ness&scope=lakes/", "/v1/log/checkpoint",
 		},
 	} {
@@ -229,6 +229,7 @@ func TestWhatAResponseHasShownDecidesWhomItMayCover(t *testing.T) {
 		{"/v1/follow?subject=bob&path=colour", "ann", notFound},
 		{"/v1/conflicts", "ann", notFound},
 		{"/v1/predicates", "ann", notFound},
+		{"/v1/decisions/report?preview=false", "ann", notFound},
 		{"/v1/subjects/bob", "ann", notFound},
 		{"/v1/subjects/asthma", "ann", mayCover},
 	} {

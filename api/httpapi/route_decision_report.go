@@ -21,7 +21,7 @@ func decisionReportRoute() route {
 	}
 	return readRouteWithTracker(parse, review.Report, route{
 		path: "/v1/decisions/report", access: auth.Read, scope: keptByReader, endpoint: "decisions",
-		citesAll: reportsOnlyScores,
+		citesAll: ifChecked,
 		id:       "decisionReport", tag: tagKnowledge, summary: "How lenses and sources would have done on the decisions",
 		description: "Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. " +
 			"A source that has not been tested on answers like those that it would overturn is a candidate instead, with the questions to decide next. " +
@@ -36,9 +36,4 @@ func decisionReportRoute() route {
 		},
 		answers: []answerDoc{{http.StatusOK, "The report.", v1.MediaJSON, "DecisionReport"}},
 	})
-}
-
-// reportsOnlyScores is false for a report that shows the answers which a rule would change.
-func reportsOnlyScores(r recordedRead) bool {
-	return r.params.Get("preview") == "false" && unlessGiven("prefer")(r)
 }
