@@ -195,6 +195,7 @@ func TestARecordIsSearchedByWhatItsRouteDeclares(t *testing.T) {
 			"/v1/answer?subject=hills", "/v1/answer?subject=Beinn", "/v1/query?subject=hills&lens=recency", "/v1/query?subject=hills&[erased]",
 			"/v1/table?subject=hi", "/v1/watch?subject=hills/*", "/v1/export?[erased]", "/v1/verdicts?subject=hills/B&by=height", "/v1/follow?subject=huts",
 			"/v1/decisions/report?preview=false", "/v1/sources/ab/impact", "/v1/subjects/{name}", "/v1/a-later-route?subject=lakes", "[erased]",
+			"/v1/table?entity=huts&[erased]",
 		},
 		notFound: {
 			"/v1/answer?subject=hills/Be", "/v1/query?subject=hills", "/v1/query", "/v1/audit/acts?subject=hills/Ben", "/v1/assertions/ab",

@@ -97,7 +97,14 @@ func weightOfTable(c *call) heavyread.Weight {
 	return heavyread.SmallUnlimited
 }
 
-func namesRows(r recordedRead) []string { return rowsNamedIn(r.params) }
+// namesRows adds * to a list of entities from which an erasure may have removed some.
+func namesRows(r recordedRead) []string {
+	names := rowsNamedIn(r.params)
+	if r.params.Has("entity") && r.params.Has(assertion.ErasedText) {
+		return append(names, "*")
+	}
+	return names
+}
 
 // rowsNamedIn returns the names and prefixes to which its parameters limit a table. Without any, that is *.
 func rowsNamedIn(params url.Values) (names []string) {
