@@ -22,7 +22,7 @@ import (
 func sourceReportRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/source-report", access: auth.Read, scope: optionalPrefix, endpoint: "source_report", handler: (*Server).sourceReport,
-		weight: unlimitedWeight, citesAll: always,
+		weight: unlimitedWeight, subjects: namesPrefix("subject"), citesAll: always,
 		id: "sourceReport", tag: tagKnowledge, summary: "What each source covers and how it has done, the most reliable first",
 		description: "Reads every question of one state, and answers in NDJSON: an empty SourceReportLine each second, and then one with the report or an error.",
 		params: slices.Concat([]paramDoc{
