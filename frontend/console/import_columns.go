@@ -23,7 +23,7 @@ func (v *visit) proposeCodes(form *importForm, plan *mapping.Plan) (changed bool
 			continue
 		}
 
-		stored, err := v.api.Query(v.ctx, client.Query{Subject: v.scope(), Predicate: name, Limit: sampledClaims, Consistency: v.consistency()})
+		stored, err := v.api.Query(v.scanning(), client.Query{Subject: v.scope(), Predicate: name, Limit: sampledClaims, Consistency: v.consistency()})
 		if err == nil && slices.ContainsFunc(stored.Assertions, func(a v1.Assertion) bool { return isNumber(a.Object) }) {
 			continue
 		}
