@@ -25,6 +25,9 @@ type checkpoint struct {
 	// Built says that the first walk over all subjects has ended; Cursor continues it.
 	Built  bool
 	Cursor string
+	// HasUnitFlags says that no document lacks them, and UnitFlagsCursor continues the walk that adds them (unit_flags.go).
+	HasUnitFlags    bool
+	UnitFlagsCursor string
 	// Position is how much of the feed the documents reflect.
 	tail.Position
 

@@ -10,7 +10,8 @@
 //   - The follower that keeps the documents current (follow.go, update.go), and whether it waits until
 //     somebody needs it (demand.go). It shares the node's reader of the feed (package tail) and its budget
 //     for background work (package pace).
-//   - The checks that decide whether an index on disk can be trusted (checkpoint.go).
+//   - The checks that decide whether an index on disk can be trusted (checkpoint.go), and the completion of
+//     one that version 0.10 has written (unit_flags.go).
 //   - Text analysis (text.go, scripts.go), matching (words.go) and ranking (rank.go, fuse.go).
 //     Scores are summed over posting bitmaps, so that they depend
 //     neither on the layout of the segments nor on anything outside an API key's scope.

@@ -94,7 +94,7 @@ func (x *Index) follow(ctx context.Context, retired bool) (err error) {
 
 func (f *follower) readCheckpoint(s *Snapshot) (err error) {
 	model := modelName(f.config.Embedder)
-	f.at = checkpoint{Format: formatVersion, Model: model}
+	f.at = checkpoint{Format: formatVersion, Model: model, HasUnitFlags: true}
 	if raw := s.stored.Note; raw != nil {
 		if f.at, err = decodeCheckpoint(raw); err != nil {
 			return err
@@ -140,13 +140,22 @@ func (f *follower) build(ctx context.Context) error {
 // keepUp follows the feed.
 func (f *follower) keepUp(ctx context.Context) error {
 	batches := rate.NewLimiter(rate.Every(batchInterval), batchBurst)
+	flagsDone := f.retired // which answers no comparison
 	for {
 		c, err := f.advance(ctx)
 		if err != nil {
 			return err
 		}
 		f.publish(f.open, c.reached, f.retired)
-		if c.reached == c.applied {
+
+		if !flagsDone {
+			flagsDone, err = f.addUnitFlags(ctx)
+			if err != nil {
+				return err
+			}
+		}
+
+		if flagsDone && c.reached == c.applied {
 			if err := f.waitForEntry(ctx, c.applied+1); err != nil {
 				return err
 			}

@@ -67,7 +67,7 @@ func (s *Snapshot) ByValue(q ValueQuery, limit int) (questions []assertion.Quest
 		if len(q.Predicates) > 0 {
 			docs.And(s.with(prefixed(termPredicate, q.Predicates)...))
 		}
-		if q.Range == nil && len(q.Folds)+len(q.Names) > 0 || q.Range != nil && len(q.Predicates) > 0 {
+		if q.Range == nil && len(q.Folds)+len(q.Names) > 0 || q.Range != nil && len(q.Predicates) > 0 && s.narrowsBy(*q.Range) {
 			docs.And(s.withValue(q))
 		}
 		questions = s.questions(docs, limit)

@@ -41,7 +41,7 @@ const (
 	flagUnembedded = "!u" // it waits for its embedding
 	flagSupplement = "!+" // it is no question, but a supplement to one or its summary (supplements.go)
 	flagRefused    = "!x" // the embedding service refused its text
-	// Documents that version 0.10 has written lack these two, and are then found only by the range of their numbers.
+	// Documents that version 0.10 has written lack these two at first (unit_flags.go).
 	flagAmount = "!m" // a number among its values has a unit, or counts something
 	flagNoUnit = "!n" // one has no unit, or only the word for what it counts
 
