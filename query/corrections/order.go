@@ -11,8 +11,6 @@ import (
 // The claims of one second are in the order of the log, so a correction comes after all of them. If "received", "sortde"
 // and "loaded" were stated in one second, the correction of "loaded" keeps its date, and that of "received" is dated a
 // second earlier. No date puts "sorted" between the two.
-//
-// An answer as of a day, a month or a year is that of its last second. So a correction is never moved back from midnight.
 
 const secondsPerDay = 24 * 60 * 60
 
@@ -33,7 +31,11 @@ func (p *planner) keepOrder(planned *v1.PlannedClaim, old *assertion.Claim) erro
 		return err
 	}
 
-	if !p.isDated() && old.Timestamp > 1 && old.Timestamp%secondsPerDay != 0 {
+	movable, err := p.mayMoveBack(old)
+	if err != nil {
+		return err
+	}
+	if movable {
 		stored.Timestamp--
 		if still, err := p.reordered(stored, old); still == nil || err != nil {
 			planned.Timestamp--
@@ -43,6 +45,36 @@ func (p *planner) keepOrder(planned *v1.PlannedClaim, old *assertion.Claim) erro
 	return &fault.Error{Code: assertion.CodeInvalidField, Field: "corrects",
 		Detail: fmt.Sprintf("the correction cannot take the place of %s, because it would come after %s, which has the same second", old.Hash.Short(), later.Hash.Short()),
 		Fix:    "retract the wrong claim instead, or give the correction a date before that second"}
+}
+
+// mayMoveBack reports whether the second before a claim's date is as good as that date. It is not at midnight, because
+// an answer as of a day, a month or a year is that of its last second. Nor is it for a fact that changes, if another
+// source or agent has a claim on it: the lens then compares, to the second, since when each has given its value.
+func (p *planner) mayMoveBack(old *assertion.Claim) (bool, error) {
+	if p.isDated() || old.Timestamp <= 1 || old.Timestamp%secondsPerDay == 0 {
+		return false, nil
+	}
+	if !p.changes() {
+		return true, nil
+	}
+
+	_, filters, err := p.EveryName(assertion.Question{Subject: p.given().Subject, Predicate: p.given().Predicate})
+	if err != nil {
+		return false, err
+	}
+
+	alone := true
+	for _, f := range filters {
+		_, err := p.Walk(f, maxRead, func(c *assertion.Claim) bool {
+			sameAgent := c.Owner(p.AgentID) || hasClaim(p.own, c.Hash)
+			alone = sameAgent && c.SourceHash == old.SourceHash || !p.ShowsClaim(&c.Assertion)
+			return alone
+		})
+		if !alone || err != nil {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // reordered returns a staying claim that the lens would rank otherwise against a correction than if that had been

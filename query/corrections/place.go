@@ -190,13 +190,8 @@ func (p *planner) joinList(planned *v1.PlannedClaim, old *assertion.Claim) {
 	case joins && old.SourceHash == planned.SourceHash:
 		planned.Marks[assertion.MetaList] = old.List()
 
-		// A complete list stays so, whichever of its values is retracted later. At another date, the mark would replace
-		// its rest. It would also replace what was added later in that second, so then only the last value gets it.
-		wasLastComplete := !slices.ContainsFunc(rest, func(c *assertion.Claim) bool { return c.Complete() })
-		passesOthers := slices.ContainsFunc(p.staying, func(c *assertion.Claim) bool {
-			return c.SourceHash == old.SourceHash && c.Timestamp == old.Timestamp && !hasClaim(rest, c.Hash) && assertion.NewerClaim(c, old)
-		})
-		if old.Complete() && (wasLastComplete || !passesOthers) && !p.Update && !p.isDated() {
+		// A complete list stays so, whichever of its values is retracted later. At another date, the mark would replace its rest.
+		if old.Complete() && !p.Update && !p.isDated() && p.listMustBeComplete(old, rest) {
 			planned.Marks[assertion.MetaComplete] = true
 		}
 	case joins:
@@ -220,6 +215,16 @@ func (p *planner) mustBeComplete(old *assertion.Claim) bool {
 		}
 	}
 	return earlier || !added
+}
+
+// listMustBeComplete is mustBeComplete for a value of a list. The mark would replace what was added later in that
+// second, so the correction then does without it, if the rest has it and no value from before could come back.
+func (p *planner) listMustBeComplete(old *assertion.Claim, rest []*assertion.Claim) bool {
+	others := keep(p.staying, func(c *assertion.Claim) bool { return c.SourceHash == old.SourceHash && !hasClaim(rest, c.Hash) })
+	added := slices.ContainsFunc(others, func(c *assertion.Claim) bool { return c.Timestamp == old.Timestamp && assertion.NewerClaim(c, old) })
+	earlier := slices.ContainsFunc(others, func(c *assertion.Claim) bool { return assertion.NewerClaim(old, c) })
+	restIsComplete := slices.ContainsFunc(rest, func(c *assertion.Claim) bool { return c.Complete() })
+	return earlier || !added || !restIsComplete
 }
 
 // amend makes an administrator's correction a part of the agent's own answer, if the wrong claim was only a part of

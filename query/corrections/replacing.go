@@ -16,6 +16,12 @@ type judge struct {
 	now uint64
 }
 
+// changes reports whether the question is about a fact that changes.
+func (j *judge) changes() bool {
+	in := lens.Input{Predicate: j.predicate, Rules: j.rules}
+	return in.Changes()
+}
+
 // said returns those of some claims that the agent has not replaced, at the time of a period that is nearest to now.
 func (j *judge) said(during period, claims ...*assertion.Claim) map[assertion.Hash]bool {
 	signature := []assertion.Signature{{AgentID: j.agent}}

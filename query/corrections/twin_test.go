@@ -239,8 +239,15 @@ func TestACorrectedHistoryEqualsOneThatWasRightFromTheStart(t *testing.T) {
 	f := querytest.Empty(t)
 	f.Write(&assertion.Schema{Name: "trees", Values: assertion.ValuesMany}, &assertion.Schema{Name: "tallest", Values: assertion.ValuesOne, Changes: true})
 
-	allMade, allRefused := 0, 0
+	// These histories are rare. In two, another source makes the second of a fact that changes count. In 1660, a value
+	// is added in the second of a complete list, which has replaced others.
+	seeds := []uint64{799, 1660, 1873}
 	for seed := range uint64(400) {
+		seeds = append(seeds, seed)
+	}
+
+	allMade, allRefused := 0, 0
+	for _, seed := range seeds {
 		w := twins{Fixture: f, Rand: rand.New(rand.NewPCG(seed, 0)), name: fmt.Sprint("yard ", seed), early: map[uint64]bool{}}
 		w.predicate = w.pick("oldest", "trees", "tallest")
 		w.timed = seed%4 == 0 && w.predicate != "tallest"
