@@ -63,6 +63,11 @@ func (c *Client) RecordImport(ctx context.Context, steps []assertion.ImportStep,
 	return sendJSON[v1.ImportStepsResponse](ctx, c, http.MethodPost, "/v1/imports", v1.ImportStepsRequest{Steps: steps, AsAdmin: asAdmin})
 }
 
+// RecordExport records that an export has been imported. For one without a log index, it returns the earlier ones instead.
+func (c *Client) RecordExport(ctx context.Context, file v1.ImportedExport) (*v1.ImportStepsResponse, error) {
+	return sendJSON[v1.ImportStepsResponse](ctx, c, http.MethodPost, "/v1/imports", v1.ImportStepsRequest{Export: &file})
+}
+
 func pageValues(cursor string, limit int) url.Values {
 	query := url.Values{}
 	if cursor != "" {

@@ -154,3 +154,32 @@ func TestARepeatedSelectionFailsOnlyAfterAnErasureInIt(t *testing.T) {
 		t.Errorf("the copy has:\n%s", file)
 	}
 }
+
+func TestAWriteKeyImportsChangesAndNoticesASkippedFile(t *testing.T) {
+	for _, key := range []v1.KeyRequest{{Name: "nightly", Role: assertion.RoleWrite}, {Name: "ward", Role: assertion.RoleWrite, SubjectPrefix: "ward/"}} {
+		origin, mirror := namedOrigin(t), waryNode(t, true)
+		secret := mirror.newKey(key).Secret
+		aDayPasses := func(subject string) (changes string) {
+			changes = fmt.Sprint("?since=", origin.store.Entries)
+			origin.record(expirytest.Update(subject, 1, origin.store.Clock))
+			return changes
+		}
+
+		aDayPasses("ward/first")
+		importAll(t, t, origin, mirror, "", 500)
+		if err := importAs(t, secret, origin, mirror, aDayPasses("ward/second"), exports.SignedOptions{}); err != nil {
+			t.Fatal(err)
+		}
+
+		skipped := aDayPasses("ward/third")
+		err := importAs(t, secret, origin, mirror, aDayPasses("ward/fourth"), exports.SignedOptions{})
+		if !errors.Is(err, exports.ErrMissesErasures) || !strings.HasSuffix(err.Error(), "--since "+strings.TrimPrefix(skipped, "?since=")) {
+			t.Fatalf("%s: %v", key.Name, err)
+		}
+
+		err = importAs(t, secret, origin, mirror, skipped, exports.SignedOptions{})
+		if file := mirror.wholeExport(); err != nil || !strings.Contains(file, "ward/third") {
+			t.Errorf("%s: %v; the mirror has:\n%s", key.Name, err, file)
+		}
+	}
+}

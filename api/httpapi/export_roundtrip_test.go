@@ -152,7 +152,12 @@ func importInto(t testing.TB, fail rapid.TB, from, to *fixture, selection string
 // importWith confirms all removals.
 func importWith(t testing.TB, from, to *fixture, selection string, o exports.SignedOptions) error {
 	t.Helper()
-	db, err := client.New([]string{"http://localhost"}, client.WithHTTPClient(inprocess.Client(to.server, nil)), client.WithAPIKey(rootSecret), client.WithAttempts(1))
+	return importAs(t, rootSecret, from, to, selection, o)
+}
+
+func importAs(t testing.TB, secret string, from, to *fixture, selection string, o exports.SignedOptions) error {
+	t.Helper()
+	db, err := client.New([]string{"http://localhost"}, client.WithHTTPClient(inprocess.Client(to.server, nil)), client.WithAPIKey(secret), client.WithAttempts(1))
 	if err != nil {
 		return err
 	}

@@ -82,11 +82,18 @@ func recordImport(s *Server, c *call) error {
 		return err
 	}
 	var body struct {
-		Steps   []json.RawMessage `json:"steps"`
-		AsAdmin bool              `json:"as_admin"`
+		Steps   []json.RawMessage  `json:"steps"`
+		AsAdmin bool               `json:"as_admin"`
+		Export  *v1.ImportedExport `json:"export"`
 	}
 	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body, listLimit{"steps", v1.MaxImportSteps, assertion.CodeImportStepInvalid}); err != nil {
 		return err
+	}
+	if body.Export != nil && len(body.Steps) > 0 {
+		return &fault.Error{Code: assertion.CodeImportStepInvalid, Field: "export", Detail: "it comes with steps", Fix: "send each in a request of its own"}
+	}
+	if body.Export != nil {
+		return recordExport(s, c, *body.Export)
 	}
 	if len(body.Steps) == 0 {
 		return &fault.Error{Code: assertion.CodeImportStepInvalid, Field: "steps", Detail: "there are none", Fix: fmt.Sprintf("send 1 to %d", v1.MaxImportSteps)}
@@ -100,6 +107,15 @@ func recordImport(s *Server, c *call) error {
 	}
 	answer, err := s.writer.RecordSteps(c.Request().Context(), c.writeRequest(), steps, body.AsAdmin)
 	c.showQuota()
+	if err != nil {
+		return err
+	}
+	setIndex(c, answer.Index)
+	return s.ok(c, answer)
+}
+
+func recordExport(s *Server, c *call, file v1.ImportedExport) error {
+	answer, err := s.writer.RecordExport(c.Request().Context(), c.writeRequest(), file)
 	if err != nil {
 		return err
 	}

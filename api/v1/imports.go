@@ -10,10 +10,41 @@ const MaxImportSteps = 2000
 //schema:closed
 type ImportStepsRequest struct {
 	// Steps are applied in their order. In a stage, an edition may name steps that come before it in the same request.
-	Steps []assertion.ImportStep `json:"steps" constraint:"minItems=1,maxItems=MaxImportSteps"`
+	Steps []assertion.ImportStep `json:"steps,omitempty" constraint:"minItems=1,maxItems=MaxImportSteps"`
 	// AsAdmin lets the steps take over the source of another signing key, or undo its import. It needs
 	// an admin key, unless authentication is off.
 	AsAdmin bool `json:"as_admin,omitempty"`
+	// Export takes the place of the steps, if an export of another database was imported.
+	Export *ImportedExport `json:"export,omitempty"`
+}
+
+// ImportedExport has what the header of an export says.
+//
+//schema:closed
+type ImportedExport struct {
+	// Database is the id of the cluster that it comes from.
+	Database string `json:"database"`
+	// Subject is the subject or prefix that it selects. A restricted API key records no more than its own prefix.
+	Subject string `json:"subject,omitempty"`
+	// Predicate is the predicate that it selects.
+	Predicate string `json:"predicate,omitempty"`
+	// Index is its log index. Without one nothing is recorded, and the answer tells of the earlier exports.
+	Index uint64 `json:"index,omitempty"`
+	// Refresh says that it has not brought the erasures since the last one, so a file of changes must not begin there.
+	Refresh bool `json:"refresh,omitempty"`
+	// Digest is the XOR of the hashes of its claims, if it is a whole export by subject or predicate.
+	Digest *assertion.Hash `json:"digest,omitempty"`
+}
+
+// EarlierExports tells of the imported exports that had all which another selects of its database. For an
+// administrator, only those count that an administrator has imported.
+type EarlierExports struct {
+	// Index is the log index up to which they have brought all erasures, or 0 if there was none.
+	Index uint64 `json:"index"`
+	// Digest is the newest for the very same selection.
+	Digest *assertion.Hash `json:"digest,omitempty"`
+	// DigestIndex is the log index of the export with that digest.
+	DigestIndex uint64 `json:"digest_index,omitempty"`
 }
 
 // ImportStepsResponse answers POST /v1/imports.
@@ -21,6 +52,8 @@ type ImportStepsResponse struct {
 	// Created counts the steps that were not stored before.
 	Created int    `json:"created" constraint:"minimum=0"`
 	Index   uint64 `json:"index"`
+	// Earlier answers an export without a log index.
+	Earlier *EarlierExports `json:"earlier,omitempty"`
 }
 
 // The states of an import.

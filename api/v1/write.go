@@ -123,7 +123,7 @@ type RestoreRecord struct {
 	// With an erasure, it says that the cluster also looks for its own copies of what that has erased.
 	Overrule bool `json:"overrule,omitempty"`
 	// ByName says that an erasure which overrules does not list the decisions, aliases and other records that it took.
-	// The cluster then erases all of its own that have one of the names, except claims.
+	// The cluster then erases all of its own that have one of the names or prefixes, except claims.
 	ByName bool `json:"by_name,omitempty"`
 }
 

@@ -108,8 +108,8 @@ type catchUp struct {
 	imported uint64
 	// advances says that it has it up to the file's index after the import.
 	advances bool
-	// digest is the claimsDigest of a whole export by subject or predicate that is to be recorded, or else empty.
-	digest string
+	// digest is the claimsDigest of a whole export by subject or predicate that is to be recorded, or else nil.
+	digest *assertion.Hash
 	claims []assertion.Hash
 	names  []*assertion.Erasure
 	// mayHaveExpired says that other claims on those names may be copies of expired ones.
@@ -126,10 +126,10 @@ func planCatchUp(ctx context.Context, file *contents, to Cluster, o SignedOption
 	if err != nil {
 		return nil, err
 	}
-	imported := last.index
+	imported := last.Index
 	if imported > 0 && file.since() > imported {
-		return nil, fmt.Errorf("%w: the file begins after log index %d, but the last import from its database ended at %d; "+
-			"import the files in between first, or export again with --since %d", ErrMissesErasures, file.since(), imported, imported)
+		return nil, fmt.Errorf("%w: the file begins after log index %d, but the last import from its database ended at %d "+
+			"(for an admin API key, only administrators' imports count); import the files in between first, or export again with --since %d", ErrMissesErasures, file.since(), imported, imported)
 	}
 
 	// A tombstone has no subject, so the export of some subjects or a predicate has no trace of erasures.

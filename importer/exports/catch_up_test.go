@@ -12,7 +12,6 @@ import (
 	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
 )
 
 func blocksOf(name string) *assertion.Erasure {
@@ -155,10 +154,6 @@ func TestARepeatedSelectionMustNotLackWhatTheClusterKeeps(t *testing.T) {
 // writersScript is a cluster as it answers an API key with the role write.
 type writersScript struct{ *script }
 
-func (writersScript) Acts(context.Context, client.ActsQuery) (*v1.ActsResponse, error) {
-	return nil, problem(http.StatusForbidden, v1.CodeForbidden)
-}
-
 func (writersScript) Restore(context.Context, [][]byte) (*v1.RestoreResponse, error) {
 	return nil, problem(http.StatusForbidden, v1.CodeForbidden)
 }
@@ -167,27 +162,29 @@ func (writersScript) RestoreInOrder(context.Context, v1.RestoreRequest) (*v1.Res
 	return nil, problem(http.StatusForbidden, v1.CodeForbidden)
 }
 
-func TestOnlyAnAdministratorUpdatesACopy(t *testing.T) {
-	for name, c := range map[string]struct {
-		log            original
-		since          uint64
-		options        SignedOptions
-		refused, warns bool
-	}{
-		"a move":              {log: logOf(claim("a")), warns: true},
-		"changes":             {log: logOf(claim("a")), since: 5, refused: true},
-		"a mirror":            {log: logOf(claim("a")), options: SignedOptions{Mirror: true}, refused: true},
-		"a partner's changes": {log: logOf(claim("a")), since: 5, options: SignedOptions{KeepErased: true}},
-		"a stored tombstone":  {log: logOf(claim("a"), erasedClaim("b")), refused: true},
-	} {
-		to, warned := writersScript{new(script)}, false
-		c.options.Warned = func(string) { warned = true }
-		file := c.log.exportWith(t, export.Header{ClusterID: "c", Index: 9, Selection: &export.Selection{Since: c.since}})
+func TestAWriterStopsAtTheTombstoneOfAStoredClaim(t *testing.T) {
+	to := writersScript{new(script)}
+	file := logOf(claim("a"), erasedClaim("b")).exportWith(t, export.Header{ClusterID: "c", Index: 9})
 
-		_, err := Signed(t.Context(), bytes.NewReader(file), to, c.options)
-		stored := slices.Contains(to.requests, "claims a")
-		if errors.Is(err, ErrMissesErasures) != c.refused || stored == c.refused || warned != c.warns {
-			t.Errorf("%s: %v, after %q; warned: %t", name, err, to.requests, warned)
-		}
+	_, err := Signed(t.Context(), bytes.NewReader(file), to, SignedOptions{})
+	if !errors.Is(err, ErrMissesErasures) || slices.Contains(to.requests, "claims a") {
+		t.Errorf("%v, after %q", err, to.requests)
+	}
+}
+
+// oldScript is a node of version 0.10.
+type oldScript struct{ *script }
+
+func (oldScript) RecordExport(context.Context, v1.ImportedExport) (*v1.ImportStepsResponse, error) {
+	return nil, problem(http.StatusBadRequest, assertion.CodeUnknownField)
+}
+
+func TestAnOldNodeTakesAFileOfChangesWithoutARecord(t *testing.T) {
+	to, warned := oldScript{new(script)}, false
+	file := logOf(claim("a")).exportWith(t, export.Header{ClusterID: "c", Index: 9, Selection: &export.Selection{Since: 5}})
+
+	_, err := Signed(t.Context(), bytes.NewReader(file), to, SignedOptions{Warned: func(string) { warned = true }})
+	if err != nil || !warned || !slices.Contains(to.requests, "claims a") {
+		t.Errorf("%v, after %q; warned: %t", err, to.requests, warned)
 	}
 }

@@ -43,7 +43,7 @@ type Cluster interface {
 	RejectClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
 	NodeKeys(ctx context.Context, want client.Consistency) (*v1.NodeKeysResponse, error)
 	Feed(ctx context.Context, after string, limit int, want client.Consistency) (*v1.FeedResponse, error)
-	Acts(ctx context.Context, q client.ActsQuery) (*v1.ActsResponse, error)
+	RecordExport(ctx context.Context, file v1.ImportedExport) (*v1.ImportStepsResponse, error)
 }
 
 // SignedOptions control the import of an export. They mean the same as in importer.Options, with lines for rows.

@@ -39,8 +39,8 @@ func (c *cluster) NodeKeys(context.Context, client.Consistency) (*v1.NodeKeysRes
 	return &v1.NodeKeysResponse{ClusterID: "other"}, nil
 }
 
-func (c *cluster) Acts(context.Context, client.ActsQuery) (*v1.ActsResponse, error) {
-	return new(v1.ActsResponse), nil
+func (*cluster) RecordExport(context.Context, v1.ImportedExport) (*v1.ImportStepsResponse, error) {
+	return &v1.ImportStepsResponse{Earlier: new(v1.EarlierExports)}, nil
 }
 
 func (*cluster) Predicate(_ context.Context, name string, _ client.Consistency) (*v1.Predicate, error) {

@@ -17,6 +17,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/claims/imported"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
@@ -194,8 +195,8 @@ type script struct {
 	replies map[string]string
 	// held are the claims that it has from before.
 	held []assertion.Hash
-	// acts are the audit events that it was sent, which are not among the requests. Nor are dry runs.
-	acts []v1.Act
+	// acts are its records of imports, which are not among the requests. Nor are dry runs.
+	acts []*assertion.AuditEvent
 	// exported is its own export of any selection.
 	exported []byte
 
@@ -295,10 +296,6 @@ func (s *script) Restore(_ context.Context, records [][]byte) (*v1.RestoreRespon
 	var names []string
 	for _, record := range records {
 		e := decodeRestored(record)
-		if act, ok := e.Entry.(*assertion.AuditEvent); ok {
-			s.acts = append(s.acts, v1.Act{AuditEvent: *act})
-			return new(v1.RestoreResponse), nil
-		}
 		names = append(names, strings.TrimSuffix(e.Entry.Kind().String()+"/"+e.Admission.Authority, "/")+map[bool]string{true: "?"}[e.Admission.Quarantine])
 	}
 	return s.restore("restore", names)
@@ -333,8 +330,15 @@ func (s *script) dryRun(request v1.RestoreRequest) *v1.RestoreResponse {
 	return answer
 }
 
-func (s *script) Acts(_ context.Context, q client.ActsQuery) (*v1.ActsResponse, error) {
-	return &v1.ActsResponse{Acts: slices.DeleteFunc(slices.Clone(s.acts), func(act v1.Act) bool { return act.By.ID != q.By })}, nil
+func (s *script) RecordExport(_ context.Context, file v1.ImportedExport) (*v1.ImportStepsResponse, error) {
+	search := imported.Search{File: file}
+	for _, act := range s.acts {
+		search.Note(act)
+	}
+	if file.Index > 0 {
+		s.acts = append(s.acts, imported.Event(file, true))
+	}
+	return &v1.ImportStepsResponse{Earlier: &search.Found}, nil
 }
 
 func (s *script) RecordImport(_ context.Context, steps []assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/api/export"
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
@@ -15,53 +16,55 @@ import (
 // beside which the cluster has claims of its own. It is also accepted if it has all claims that the cluster has on that selection.
 
 // checkSelection fails if the cluster may keep claims that the file's database has erased since the last import.
-// It returns the digest to record for the file, which is empty if that of a later file is recorded.
-func checkSelection(ctx context.Context, file *contents, to Cluster, last lastImport) (digest string, _ error) {
-	if file.header.Index <= last.digestIndex {
-		return "", nil
+// It returns the digest to record for the file, which is nil if that of a later file is recorded.
+func checkSelection(ctx context.Context, file *contents, to Cluster, last v1.EarlierExports) (digest *assertion.Hash, _ error) {
+	if file.header.Index <= last.DigestIndex {
+		return nil, nil
 	}
 
-	then, now, err := claimsDigests(file, last.digestIndex)
+	then, now, err := claimsDigests(file, last.DigestIndex)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	lostNone := last.digestIndex >= last.index && then == last.digest
-	if last.index == 0 || lostNone {
-		return now, nil
+	lostNone := last.DigestIndex >= last.Index && last.Digest != nil && then == *last.Digest
+	if last.Index == 0 || lostNone {
+		return &now, nil
 	}
 
 	hasMore, err := hasOtherClaims(ctx, file, to)
 	if err != nil {
-		return "", fmt.Errorf("compare the export with the cluster's claims on its selection: %w", err)
+		return nil, fmt.Errorf("compare the export with the cluster's claims on its selection: %w", err)
 	}
 	if hasMore {
-		return "", fmt.Errorf("%w, so nothing was changed: it stores claims that this export by subject or predicate lacks, and only one with --since "+
-			"says whether they were erased; export again with --since %d, or add --keep-erased to erase nothing", ErrMissesErasures, last.index)
+		return nil, fmt.Errorf("%w, so nothing was changed: it stores claims that this export by subject or predicate lacks, and only one with --since "+
+			"says whether they were erased; export again with --since %d, or add --keep-erased to erase nothing", ErrMissesErasures, last.Index)
 	}
-	return now, nil
+	return &now, nil
 }
 
 // claimsDigests returns the digests of the claims that a file's selection had at an earlier log index, and at the file's own.
 // A claim joins a selection when it is stored, or else when it is approved.
-func claimsDigests(file *contents, earlier uint64) (then, now string, _ error) {
-	var before, all assertion.Hash
+func claimsDigests(file *contents, earlier uint64) (then, now assertion.Hash, _ error) {
 	err := file.eachClaim(func(r *export.Record) {
 		joined := max(r.Commit.Index, file.approvedAt[r.Hash])
 		if joined <= earlier {
-			subtle.XORBytes(before[:], before[:], r.Hash[:])
+			subtle.XORBytes(then[:], then[:], r.Hash[:])
 		}
 		if joined <= file.header.Index {
-			subtle.XORBytes(all[:], all[:], r.Hash[:])
+			subtle.XORBytes(now[:], now[:], r.Hash[:])
 		}
 	})
-	return before.String(), all.String(), err
+	return then, now, err
 }
 
 // hasOtherClaims reports whether the cluster has claims on a file's selection that the file lacks. It asks for an
-// export too, because no query selects under all names.
+// export too, because no query selects under all names. An API key that may not export has to assume so.
 func hasOtherClaims(ctx context.Context, file *contents, to Cluster) (bool, error) {
-	selection := selectionOf(file.header)
+	selection := file.identity()
 	stream, err := to.Export(ctx, client.ExportQuery{Subject: selection.Subject, Predicate: selection.Predicate})
+	if _, forbidden := asForbidden(err); forbidden {
+		return true, nil
+	}
 	if err != nil {
 		return false, err
 	}

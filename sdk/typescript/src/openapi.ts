@@ -3662,6 +3662,15 @@ export interface components {
              */
             standing: "current" | "disputed" | "outdated";
         };
+        /** @description Tells of the imported exports that had all which another selects of its database. For an administrator, only those count that an administrator has imported. */
+        EarlierExports: {
+            /** @description The newest for the very same selection. */
+            digest?: components["schemas"]["Hash"];
+            /** @description The log index of the export with that digest. */
+            digest_index?: number;
+            /** @description The log index up to which they have brought all erasures, or 0 if there was none. */
+            index: number;
+        };
         /** @description An endorsement in an answer, as it was signed. */
         Endorsement: {
             /** @description The agent that endorses and signs. */
@@ -4465,14 +4474,33 @@ export interface components {
         ImportStepsRequest: {
             /** @description Lets the steps take over the source of another signing key, or undo its import. It needs an admin key, unless authentication is off. */
             as_admin?: boolean;
+            /** @description Takes the place of the steps, if an export of another database was imported. */
+            export?: components["schemas"]["ImportedExport"];
             /** @description Applied in their order. In a stage, an edition may name steps that come before it in the same request. */
-            steps: components["schemas"]["ImportStepContent"][];
+            steps?: components["schemas"]["ImportStepContent"][];
         };
         /** @description Answers POST /v1/imports. */
         ImportStepsResponse: {
             /** @description Counts the steps that were not stored before. */
             created: number;
+            /** @description Answers an export without a log index. */
+            earlier?: components["schemas"]["EarlierExports"];
             index: number;
+        };
+        /** @description Has what the header of an export says. */
+        ImportedExport: {
+            /** @description The id of the cluster that it comes from. */
+            database: string;
+            /** @description The XOR of the hashes of its claims, if it is a whole export by subject or predicate. */
+            digest?: components["schemas"]["Hash"];
+            /** @description Its log index. Without one nothing is recorded, and the answer tells of the earlier exports. */
+            index?: number;
+            /** @description The predicate that it selects. */
+            predicate?: string;
+            /** @description It has not brought the erasures since the last one, so a file of changes must not begin there. */
+            refresh?: boolean;
+            /** @description The subject or prefix that it selects. A restricted API key records no more than its own prefix. */
+            subject?: string;
         };
         /** @description Answers GET /v1/imports. */
         ImportsResponse: {
@@ -5827,7 +5855,7 @@ export interface components {
         };
         /** @description A record of another log. */
         RestoreRecord: {
-            /** @description An erasure which overrules does not list the decisions, aliases and other records that it took. The cluster then erases all of its own that have one of the names, except claims. */
+            /** @description An erasure which overrules does not list the decisions, aliases and other records that it took. The cluster then erases all of its own that have one of the names or prefixes, except claims. */
             by_name?: boolean;
             /** @description The entry of the other log that had the record. Decisions share a log entry here only with records that have the same index. */
             log_index?: number;

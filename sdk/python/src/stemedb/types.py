@@ -314,14 +314,13 @@ ImportStepContent = TypedDict(
 )
 
 
-class ImportStepsRequest(TypedDict):
-    steps: list[ImportStepContent]
-    as_admin: NotRequired[bool]
-
-
-class ImportStepsResponse(TypedDict):
-    created: int
-    index: int
+class ImportedExport(TypedDict):
+    database: str
+    subject: NotRequired[str]
+    predicate: NotRequired[str]
+    index: NotRequired[int]
+    refresh: NotRequired[bool]
+    digest: NotRequired[Hash]
 
 
 class InclusionProof(TypedDict):
@@ -1689,6 +1688,12 @@ class DecisionStateContent(TypedDict):
     values: list[ValueStateContent]
 
 
+class EarlierExports(TypedDict):
+    index: int
+    digest: NotRequired[Hash]
+    digest_index: NotRequired[int]
+
+
 class Endorsement(TypedDict):
     hash: Hash
     agent_id: AgentID
@@ -1824,6 +1829,18 @@ class ImportSource(TypedDict):
     team: NotRequired[str]
     edition: NotRequired[ImportStep]
     settings: NotRequired[str]
+
+
+class ImportStepsRequest(TypedDict):
+    steps: NotRequired[list[ImportStepContent]]
+    as_admin: NotRequired[bool]
+    export: NotRequired[ImportedExport]
+
+
+class ImportStepsResponse(TypedDict):
+    created: int
+    index: int
+    earlier: NotRequired[EarlierExports]
 
 
 class JoinedValues(TypedDict):
