@@ -14,16 +14,17 @@ EXAMPLE = re.compile(r"```python\n([^`]*)```\n(?:[^`#]|`[^`]+`)*```text\n([^`]*)
 DATE = re.compile(r"\d{4}-\d\d-\d\d")
 APPLICATION_GUIDE = (ROOT / "docs/start/application.md").read_text("utf-8")
 FIELDS_GUIDE = ROOT / "docs/use/fields.md"  # its examples need a server, and build on each other
+REFERENCE_PAGES = [ROOT / "docs/reference/corrections.md", ROOT / "docs/reference/memory.md"]
 EXAMPLES = [
     pytest.param(program, shown, id=page.stem)
-    for page in [*sorted(ROOT.glob("docs/use/*.md")), ROOT / "docs/reference/memory.md"]
+    for page in [*sorted(ROOT.glob("docs/use/*.md")), *REFERENCE_PAGES]
     if page != FIELDS_GUIDE
     for program, shown in EXAMPLE.findall(page.read_text("utf-8"))
 ]
 
 
 def test_examples_are_found() -> None:
-    assert {"memory", "private-node", "texts"} <= {each.id for each in EXAMPLES}
+    assert {"corrections", "memory", "private-node", "texts"} <= {each.id for each in EXAMPLES}
 
 
 @pytest.mark.parametrize(("program", "shown"), EXAMPLES)
