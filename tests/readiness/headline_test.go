@@ -48,7 +48,7 @@ func TestThePageAndTheSummariesShowFiguresBesideColours(t *testing.T) {
 	const against = " x against `< 2 x` (1.4 to 4.5 in 5 rounds)"
 	page := pageWith(t, concurrentRun(5, 0.02, ratioOf(1.99)), concurrentRun(6, 0.3, ratioOf(4.2)), reportOf(7, nil, "port"))
 	for _, want := range []string{
-		"#load-concurrent): concurrent: the ratio is 4.2" + against + "; the host took 15.0 % of the CPU time, and 30 % at worst; the CPUs were 65 % busy during concurrent |",
+		"#load-concurrent): judged by concurrent: the ratio is 4.2" + against + " |",
 		"Missed in load-concurrent: concurrent: the ratio is 4.2" + against + ". The host took CPU time away during load-concurrent (up to 30 %).",
 		"least margin is load-concurrent, in concurrent: the ratio is 1.99" + against + ". The host took less than 10 %",
 		"| 1 of 1 rows are green. |",
@@ -56,6 +56,18 @@ func TestThePageAndTheSummariesShowFiguresBesideColours(t *testing.T) {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page does not have %q:\n%s", want, page)
 		}
+	}
+}
+
+func TestTheReportOfARedRowSaysHowBusyTheMachineWas(t *testing.T) {
+	report, err := concurrentRun(6, 0.3, ratioOf(4.2)).markdown()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const want = "the host took 15.0 % of the CPU time, and 30 % at worst; the CPUs were 65 % busy during concurrent |"
+	if !strings.Contains(report, want) {
+		t.Errorf("the report does not have %q:\n%s", want, report)
 	}
 }
 

@@ -29,6 +29,7 @@ func RewritePage(page, results string, usual time.Duration) error {
 	}
 	text := string(raw)
 	for name, part := range map[string]string{
+		"areas":           areaTable(rowsOnPage(false), archive, load(usual)),
 		"quick reference": resultTable(rowsOnPage(false), archive, filepath.ToSlash(folder), load(usual)),
 		"own rows":        resultTable(rowsOnPage(true), archive, filepath.ToSlash(folder), load(usual)),
 		"checklist":       checklist(load(usual)),
@@ -160,7 +161,7 @@ func (e *entry) read(path string) error {
 	tables, _, _ := strings.Cut(text, "\n"+sectionsFollow) // the output of the commands may look like anything
 	e.rows = map[string]result{}
 	for _, m := range rowLine.FindAllStringSubmatch(tables, -1) {
-		e.rows[m[1]] = result{green: m[2] == "green", judged: m[3], reported: m[4], command: m[5], values: map[string]string{}}
+		e.rows[m[1]] = result{green: m[2] == "green", judged: m[3], command: m[5], values: map[string]string{}}
 	}
 	for _, m := range targetLine.FindAllStringSubmatch(tables, -1) {
 		if r, ran := e.rows[m[1]]; ran {

@@ -10,10 +10,9 @@ import (
 
 // result is what a report says about one row.
 type result struct {
-	green    bool
-	judged   string // what decided its colour
-	reported string // its figures that decide nothing
-	command  string // as a cell of a table
+	green   bool
+	judged  string // what decided its colour
+	command string // as a cell of a table
 	// values are those of its load's targets, by name.
 	values map[string]string
 }
@@ -39,12 +38,7 @@ func resultTable(rows []Row, archive []entry, folder string, usual load) string 
 	b.WriteString("\n| area | row | target | our figure | date |\n|---|---|---|---|---|\n")
 	for _, r := range rows {
 		figure, date := "**not run**", ""
-		newest := slices.IndexFunc(archive, func(e entry) bool {
-			_, ran := e.rows[r.Name]
-			return ran
-		})
-		if newest >= 0 {
-			e := archive[newest]
+		if e, ran := newestRun(archive, r.Name); ran {
 			report := folder + "/" + e.file
 			figure = e.rows[r.Name].describe(&r, report, usual)
 			date = fmt.Sprintf("[%s](%s), %s", e.date, report, e.version)
@@ -55,6 +49,16 @@ func resultTable(rows []Row, archive []entry, folder string, usual load) string 
 	return b.String() + "\n"
 }
 
+// newestRun returns the newest report that covers a row.
+func newestRun(archive []entry, row string) (entry, bool) {
+	for _, e := range archive {
+		if _, ran := e.rows[row]; ran {
+			return e, true
+		}
+	}
+	return entry{}, false
+}
+
 // describe gives the colour and the figures of a row. A run with another command says nothing about the row
 // as it is now, so it is marked, and a load's flags say how it differed.
 func (r result) describe(row *Row, report string, usual load) string {
@@ -62,7 +66,10 @@ func (r result) describe(row *Row, report string, usual load) string {
 	details := []string{cmp.Or(r.fill(row.Figure), r.judged)}
 	if !r.green {
 		text = fmt.Sprintf("[**red**](%s#%s)", report, row.Name)
-		details = []string{r.judged, r.fill(row.Figure), r.reported}
+		details = []string{r.fill(row.Figure)}
+		if r.judged != "" {
+			details = append(details, "judged by "+r.judged)
+		}
 	}
 
 	details = slices.DeleteFunc(details, func(detail string) bool { return detail == "" })

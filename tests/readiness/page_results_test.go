@@ -2,6 +2,7 @@ package readiness
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,6 +17,7 @@ func sustainedRun(p99 float64) *Report {
 	o.Load = &loadtest.Report{Results: []*loadtest.Result{{Scenario: "sustained", Targets: []loadtest.Target{
 		{Name: "write p99", Value: p99, Limit: 200, Below: true, Met: p99 < 200, Unit: "ms"},
 		{Name: "rate held", Value: 999, Limit: 990, AtLeast: true, Met: true, Reported: true, Unit: "/s"},
+		{Name: "share of windows with a p99 below 200 ms", Value: 100, Limit: 99, AtLeast: true, Met: true, Reported: true, Unit: "%"},
 	}}}}
 	o.Passed = o.Load.Passed()
 	return r
@@ -30,6 +32,7 @@ func TestThePageShowsTheNewestRunOfEachRow(t *testing.T) {
 	const (
 		whole5, whole6 = "results/2026-03-05-production-readiness-102030.md", "results/2026-03-06-production-readiness-102030.md"
 		some5, some6   = "results/2026-03-05-production-readiness-rows-102030.md", "results/2026-03-06-production-readiness-rows-102030.md"
+		windows        = ", and below 200 ms in 100 % of the windows"
 	)
 	all := reportOf(5, nil)
 	noRate := sustainedRun(20)
@@ -46,12 +49,13 @@ func TestThePageShowsTheNewestRunOfEachRow(t *testing.T) {
 		"fixed alone":      {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil, "restart")}, "restart", "green", some6},
 		"no hour":          {[]*Report{all}, "load-hour", "**not run**", ""},
 		"the hour":         {[]*Report{hourOf(3), hourOf(4), all}, "load-hour", "green", "results/2026-03-04-load-hour-102030.md"},
-		"a load":           {[]*Report{sustainedRun(20)}, "load-sustained", "green: p99 20 ms at 999 /s", some5},
+		"a load":           {[]*Report{sustainedRun(20)}, "load-sustained", "green: p99 20 ms at 999 /s" + windows, some5},
 		"a figure missing": {[]*Report{noRate}, "load-sustained", "green: sustained: write p99 is 20 ms against `< 200 ms` (measured once)", some5},
 		"a red load": {[]*Report{sustainedRun(300)}, "load-sustained",
-			"[**red**](" + some5 + "#load-sustained): sustained: write p99 is 300 ms against `< 200 ms` (measured once); p99 300 ms at 999 /s", some5},
+			"[**red**](" + some5 + "#load-sustained): p99 300 ms at 999 /s" + windows +
+				"; judged by sustained: write p99 is 300 ms against `< 200 ms` (measured once)", some5},
 		"another load": {[]*Report{withCommand(sustainedRun(20), loadTest+"--nodes 1")}, "load-sustained",
-			"**not run in this form.** With `--nodes 1` it was green: p99 20 ms at 999 /s", some5},
+			"**not run in this form.** With `--nodes 1` it was green: p99 20 ms at 999 /s" + windows, some5},
 		"another script": {[]*Report{withCommand(reportOf(5, nil, "port"), "true")}, "port", "**not run in this form.** With another command it was green", some5},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -68,19 +72,51 @@ func TestThePageShowsTheNewestRunOfEachRow(t *testing.T) {
 	}
 }
 
+func TestAnAreaPassesOnlyIfAllItsRowsDo(t *testing.T) {
+	day := func(d string) string { return "2026-03-" + d + ", " + version.Number() }
+	all := reportOf(5, nil)
+
+	for name, c := range map[string]struct {
+		reports []*Report
+		want    string
+	}{
+		"nothing has run": {nil, "**Incomplete.** 0 of 2 rows are green. Not run: `backup-drill`, `backup-damage`. | "},
+		"green":           {[]*Report{all}, "Passed. 2 of 2 rows are green. | " + day("05")},
+		"then red": {[]*Report{all, reportOf(6, []string{"backup-drill"}, "backup-drill")},
+			"**Failed** in `backup-drill`. 1 of 2 rows are green. | " + day("05") + "; " + day("06")},
+		"another command": {[]*Report{all, withCommand(reportOf(6, nil, "backup-drill"), "true")},
+			"**Incomplete.** 1 of 2 rows are green. Not run: `backup-drill`. | " + day("05")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			want := "| " + areaBackup + " | " + c.want + " |\n"
+			if page := pageWith(t, c.reports...); !strings.Contains(page, want) {
+				t.Errorf("want\n%sin\n%s", want, page)
+			}
+		})
+	}
+}
+
 // A name that load-test does not have would silently leave the page without that figure.
 func TestFiguresNameTargetsOfLoadTest(t *testing.T) {
-	source := mustRead(t, root+"/cmd/load-test/loadtest/targets.go") + `"write p99"` // that one is put together
+	source := mustRead(t, root+"/cmd/load-test/loadtest/targets.go") + mustRead(t, root+"/tests/bench/overloadbench/report.go") + `"write p99"` // that one is put together
+
+	// These names are put together from several literals, each of which must exist.
+	literals := strings.NewReplacer(
+		"below 200 ms", "below %g ms",
+		" at 2 times the capacity from ", "| at %g times the capacity from %s|",
+	)
+
 	for _, r := range rowsByName() {
 		for _, name := range placeholder.FindAllString(r.Figure, -1) {
-			if !strings.Contains(source, `"`+strings.Trim(name, "{}")+`"`) {
+			parts := strings.Split(literals.Replace(strings.Trim(name, "{}")), "|")
+			if slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(source, `"`+part+`"`) }) {
 				t.Errorf("row %s shows %s, which is no target of load-test", r.Name, name)
 			}
 		}
 	}
 }
 
-func TestThePageBeginsWithTheRequiredRowsAndIsShort(t *testing.T) {
+func TestThePageBeginsWithTheAreasAndIsShort(t *testing.T) {
 	const mostWords, mostBeforeTheTable = 1500, 60
 	page := mustRead(t, root+"/uat/production-readiness/README.md")
 
@@ -95,10 +131,18 @@ func TestThePageBeginsWithTheRequiredRowsAndIsShort(t *testing.T) {
 		t.Errorf("%d words come before the first table, and only %d may", words, mostBeforeTheTable)
 	}
 
-	first, _, _ := strings.Cut(rest, "\n\n")
+	areas, rest, _ := strings.Cut(rest, "\n\n")
+	for _, r := range rowsOnPage(false) {
+		if strings.Count(areas, "| "+r.Area+" |") != 1 {
+			t.Errorf("the first table must have one line for the area %s", r.Area)
+		}
+	}
+
+	_, rest, _ = strings.Cut(rest, "\n|")
+	second, _, _ := strings.Cut(rest, "\n\n")
 	for name, r := range rowsByName() {
-		if strings.Contains(first, "| `"+name+"` |") == r.Own {
-			t.Errorf("the first table must have the required rows and no others, which is not so for %s", name)
+		if strings.Contains(second, "| `"+name+"` |") == r.Own {
+			t.Errorf("the second table must have the required rows and no others, which is not so for %s", name)
 		}
 	}
 }

@@ -95,7 +95,7 @@ func pageWith(t *testing.T, reports ...*Report) string {
 	t.Helper()
 	dir := t.TempDir()
 	var text strings.Builder
-	for _, part := range []string{"quick reference", "own rows", "checklist", "archive"} {
+	for _, part := range []string{"areas", "quick reference", "own rows", "checklist", "archive"} {
 		text.WriteString("before " + part + "\n<!-- " + part + ": written by scripts/verify-production-readiness.sh -->\nSTALE " + part + "\n<!-- end of " + part + " -->\n")
 	}
 	mustWrite(t, dir, "README.md", text.String())

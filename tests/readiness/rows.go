@@ -176,7 +176,7 @@ const (
 	// asShipped gives the nodes TLS, authentication and quotas, and the load an application's API key.
 	asShipped = "--secure --metered "
 
-	sustainedFigure = "p99 {write p99} at {rate held}"
+	sustainedFigure = "p99 {write p99} at {rate held}, and below 200 ms in {share of windows with a p99 below 200 ms} of the windows"
 	readersFigure   = "{read p99 of all readers / one reader}, which is {read p99 of all readers} to {read p99 of one reader}. " +
 		"Without pauses they read {rate without pauses} with a p99 of {read p99 without pauses}"
 )
@@ -217,10 +217,13 @@ func loadRows() []Row {
 			Script: loadTest + "--nodes 1 " + asShipped + "--scenario contention",
 			Fault:  contends},
 		{Name: "load-baseline", Group: "load", Area: areaLoad, Own: true,
+			Figure: "p99 {write p99}",
 			Shows:  "one node takes 10,000 claims with a p99 below 200 ms",
 			Script: onOneNode + "baseline",
 			Fault:  slow},
 		{Name: "load-concurrent", Group: "load", Area: areaLoad, Own: true,
+			Figure: "the readers' median is {read median under both loads / alone} that without writes. " +
+				"The p99 is {read p99 under both loads} for reads, and {write p99 under both loads} for writes",
 			Shows:  "on one node beside 1,000 writes a second, the median of 100 readers less than doubles, their p99 is below 50 ms, and that of the writes below 200 ms",
 			Script: onOneNode + "concurrent --rounds 5 --duration {round}",
 			Fault: fault{"writes take every core for 0.2 s of every second",
@@ -230,6 +233,10 @@ func loadRows() []Row {
 			Script: onOneNode + "mixed,hotspot --duration {others}",
 			Fault:  slow},
 		{Name: "load-overload", Group: "load", Area: areaLoad, Own: true,
+			Figure: "at twice its capacity, plain clients got {share of the capacity for reads served at 2 times the capacity from plain clients} " +
+				"of that capacity for reads, and {share of the capacity for writes served at 2 times the capacity from plain clients} for writes. " +
+				"The Go SDK got {share of the capacity for reads served at 2 times the capacity from the Go SDK} " +
+				"and {share of the capacity for writes served at 2 times the capacity from the Go SDK}",
 			Shows:  "one node that the Go SDK or plain clients offer twice its capacity serves at least 65 % of that capacity, and 45 % at three times; it answers its probes within a second and 90 % of a quiet key's requests, stores no refused write, and recovers within ten seconds",
 			Script: `go run ./tests/bench overload -nodes 1 -cpus 0 -sdk go,none -times 2,3 -duration {others} -results "${LOAD_TEST_RESULTS:-}"`,
 			Fault: fault{"the SDK sends every request, and it begins to compute on arrival", []edit{
@@ -241,6 +248,7 @@ func loadRows() []Row {
 			Script: "scripts/run-load-test.sh --nodes 3 --report-speed --scenario baseline,sustained,concurrent --duration {others},sustained={sustained}",
 			Fault:  fault{"claims are stored under another hash", []edit{misfiled}, "acknowledged claims are lost"}},
 		{Name: "load-failover", Area: areaLoad, Own: true,
+			Figure: "writes paused for {longest time without an acknowledged write}",
 			Shows:  "writes go on within 1.2 s of the leader's death under load, and every node has every claim",
 			Script: "scripts/run-load-test.sh --nodes 3 --scenario failover --duration {others}",
 			Fault: fault{"followers take no notice that the leader has ended, and wait for 5 s", []edit{
