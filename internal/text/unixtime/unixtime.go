@@ -151,6 +151,7 @@ var (
 	otherLayouts    = []layout{
 		{"2006-01-02 15:04:05Z07:00", moment}, {"2006-01-02T15:04Z07:00", moment}, {"2006-01-02T15:04:05Z0700", moment},
 		{"2006-01-02 15:04:05 -0700", moment}, {"2006-01-02 15:04:05 UTC", moment}, {"2006-01-02 15:04 UTC", moment},
+		{"2 Jan 2006, 15:04:05 UTC", moment}, // as the console prints a time
 		{"2006-01-02T15:04:05", clockTime}, {"2006-01-02T15:04", clockTime}, {time.DateTime, clockTime}, {"2006-01-02 15:04", clockTime},
 		{"2006-1-2", day}, {"2006/1/2", day}, {"2006.1.2", day},
 		{"2 Jan 2006", day}, {"2 January 2006", day}, {"Jan 2 2006", day}, {"January 2 2006", day}, {"Jan 2, 2006", day}, {"January 2, 2006", day},
