@@ -3,6 +3,7 @@ package ingest
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -29,14 +30,14 @@ func (w *write) nameSource(source assertion.Hash, name string) {
 	w.sourceNames[source] = name
 }
 
-// registerSourceNames stores the name of each accepted claim's source, unless the source is registered already, so
+// registerSourceNames stores the name of each stored claim's source, unless the source is registered already, so
 // that readers see a name instead of a hash. This is not charged, and needs only write access: the hash is
 // computed from the name, so a writer cannot attach a different name to it.
 func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.EntryResult) (err error) {
 	var sources []assertion.Entry
 	for i, entry := range entries {
 		claim, ok := entry.(*assertion.Assertion)
-		if !ok || !accepted(&results[i]) {
+		if !ok || !isStored(&results[i]) {
 			continue
 		}
 		if source := namedSource(claim.SourceHash, claim.SourceClass, w.sourceNames[claim.SourceHash]); source != nil {
@@ -61,9 +62,10 @@ func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.
 	return err
 }
 
-// accepted reports whether a claim is stored and not quarantined.
-func accepted(e *limits.EntryResult) bool {
-	return e.Refused == nil && (e.Outcome == cluster.Created || e.Outcome == cluster.Cosigned || e.Outcome == cluster.Exists)
+// isStored reports whether a claim is in the log. A quarantined one counts, because its reviewer must see the source,
+// and an approval does not bring the name again.
+func isStored(e *limits.EntryResult) bool {
+	return e.Refused == nil && slices.Contains([]cluster.Outcome{cluster.Created, cluster.Cosigned, cluster.Exists, cluster.Quarantined}, e.Outcome)
 }
 
 // namedSource describes a source by its name; nil if the name is fit for

@@ -66,7 +66,7 @@ func TestCanonicalLinesBringTheNamesOfTheirSources(t *testing.T) {
 	if got, want := fmt.Sprint(statusesOf(answer.Results)), "[quarantined created created exists created created refused]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	if want := []string{"an atlas", "a diary"}; !slices.Equal(w.sentTitles(), want) {
+	if want := []string{"a flyer", "an atlas", "a diary"}; !slices.Equal(w.sentTitles(), want) {
 		t.Errorf("the titles are %q, want %q", w.sentTitles(), want)
 	}
 }

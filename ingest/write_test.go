@@ -250,7 +250,7 @@ func TestASourceThatIsGivenAsTextIsDescribedOnce(t *testing.T) {
 		"a URI":               {"https://example.com/a", "blue", false, []assertion.Source{{URI: "https://example.com/a"}}},
 		"a title with a URI":  {"see https://example.com/a", "blue", false, []assertion.Source{{Title: "see https://example.com/a"}}},
 		"a described source":  {"an atlas", "blue", true, nil},
-		"a quarantined claim": {"an atlas", "spam", false, nil},
+		"a quarantined claim": {"an atlas", "spam", false, []assertion.Source{{Title: "an atlas"}}},
 	} {
 		f, _ := inspected(t)
 		hash := assertion.Hash(blake3.Sum256([]byte(c.source)))
