@@ -25,7 +25,6 @@ func TestACheckWithoutDataIsUnknown(t *testing.T) {
 		"it is far behind":         {func(_ []Sighting, m *v1.Member) { m.DigestUnknown, m.Recovering = true, true }, "digest", "too far"},
 		"no version":               {func(_ []Sighting, m *v1.Member) { m.Version = "" }, "versions", "not heard"},
 		"no format":                {func(s []Sighting, _ *v1.Member) { s[0].Cluster.CommandFormat = &v1.CommandFormat{Current: 7} }, "format", "not every member"},
-		"no write":                 {func(s []Sighting, _ *v1.Member) { delete(s[0].Metrics, "stemedb_log_store_sync_seconds_count") }, "disk", "nothing was written"},
 		"no size":                  {func(s []Sighting, _ *v1.Member) { delete(s[0].Metrics, "stemedb_disk_size_bytes") }, "space", "its size"},
 		"every request is refused": {func(s []Sighting, _ *v1.Member) { s[0].openUnknown = "status 503" }, "authentication", "503"},
 	} {

@@ -256,8 +256,8 @@ func (d *Diagnosis) disk(s *Sighting) {
 		return
 	}
 	count := s.Metrics["stemedb_log_store_sync_seconds_count"]
-	if count == 0 {
-		d.unknown("disk", s.Health.Node, "ask again after a write", "nothing was written since it started; the index uses %s", quantity(s.Metrics["stemedb_index_disk_bytes"]))
+	if count == 0 { // a node that has had nothing to write needs no attention
+		d.add("disk", s.Health.Node, OK, "", "its speed is not measured yet, because nothing was written since the node started; the index uses %s", quantity(s.Metrics["stemedb_index_disk_bytes"]))
 		return
 	}
 	mean, verdict := s.Metrics["stemedb_log_store_sync_seconds_sum"]/count, OK

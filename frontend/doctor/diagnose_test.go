@@ -85,6 +85,7 @@ func TestDiagnose(t *testing.T) {
 		{"open on loopback", func(s []Sighting) { s[0].Open, s[0].URL = true, "http://127.0.0.1:18180" }, "authentication", Warn, "without an API key", nil},
 		{"plain HTTP", func(s []Sighting) { s[0].URL = "http://n1:18180" }, "encryption", Warn, "HTTP", nil},
 		{"plain between nodes", func(s []Sighting) { delete(s[0].Metrics, certificateMetric+`{use="cluster"}`) }, "encryption", Warn, "between", nil},
+		{"an idle disk", func(s []Sighting) { s[0].Metrics["stemedb_log_store_sync_seconds_count"] = 0 }, "disk", OK, "not measured yet", nil},
 		{"a slow disk", func(s []Sighting) { s[0].Metrics["stemedb_log_store_sync_seconds_sum"] = 50 }, "disk", Warn, "50.0 ms", nil},
 		{"a very slow disk", func(s []Sighting) { s[0].Metrics["stemedb_log_store_sync_seconds_sum"] = 500 }, "disk", Fail, "500.0 ms", nil},
 		{"little space", func(s []Sighting) { s[0].Metrics["stemedb_disk_free_bytes"] = 1e9 }, "space", Warn, "10 %", nil},
