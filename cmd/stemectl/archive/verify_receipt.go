@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -137,6 +138,18 @@ func receiptResult(r *v1.Receipt, report *receipt.Report, node string) verifiedR
 	return verifiedReceipt{Valid: true, Node: node, Statement: r.Statement, Signatures: report.Signatures, Votes: report.Votes, Legacy: report.Legacy, Ownerless: report.Ownerless}
 }
 
+// parameterText writes a parameter of a receipt as its flag takes it. JSON has made every number a float.
+func parameterText(name string, value any) string {
+	number, isNumber := value.(float64)
+	switch {
+	case !isNumber:
+		return fmt.Sprintf("%s = %v", name, value)
+	case (name == "as_of" || name == "known_at") && number >= 0 && number < 1<<53:
+		return name + " = " + shell.Moment(uint64(number))
+	}
+	return name + " = " + strconv.FormatFloat(number, 'f', -1, 64)
+}
+
 func receiptTable(w io.Writer, r *v1.Receipt, report *receipt.Report, node string) {
 	s := &r.Statement
 	if node == "" {
@@ -147,7 +160,7 @@ func receiptTable(w io.Writer, r *v1.Receipt, report *receipt.Report, node strin
 	shell.Row(w, "cluster", s.ClusterID)
 	shell.Row(w, "question", s.Subject+" "+s.Predicate)
 	for _, name := range slices.Sorted(maps.Keys(s.Parameters)) {
-		shell.Row(w, "asked with", fmt.Sprintf("%s = %v", name, s.Parameters[name]))
+		shell.Row(w, "asked with", parameterText(name, s.Parameters[name]))
 	}
 	if len(s.Names) > 0 {
 		shell.Row(w, "asked under", strings.Join(s.Names, ", "))

@@ -87,7 +87,7 @@ func (v verifiedReceipt) say(w io.Writer, claims int) {
 	shell.Say(w, "At %s, the answer to %s %s was %s.", shell.Moment(s.At), s.Subject, s.Predicate, signedAnswer(s))
 	shell.Say(w, "It follows from %s, with the lens %s.", table.Count(claims, "claim"), s.Lens)
 	for _, name := range slices.Sorted(maps.Keys(s.Parameters)) {
-		shell.Say(w, "It was asked with %s = %v.", name, s.Parameters[name])
+		shell.Say(w, "It was asked with %s.", parameterText(name, s.Parameters[name]))
 	}
 	warnOfSignatures(w, v.Legacy, v.Ownerless)
 }
