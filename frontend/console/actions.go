@@ -40,6 +40,7 @@ var notices = map[string]string{
 	"demo":             "The example table is loaded. Its towns are made up. To remove it, open its import from the front page and undo that.",
 	"demo-not-empty":   "The database has answers by now, so nothing more was loaded.",
 	"correct":          "The memory is corrected.",
+	"correct-quoted":   "The memory is corrected. The message that it came from still has the old words, which agents can recall. Correct or forget that under Conversations.",
 	"correct-same":     "That is what the memory says already, so nothing was changed.",
 	"forget":           "The memory is forgotten. Agents no longer recall it, but it stays in the history.",
 	"forget-elsewhere": "The memory is forgotten, but another claim or a text still says the same. Search for it here to forget that too.",
@@ -215,12 +216,46 @@ func joinSubjects(v *visit, names []string) error {
 	return v.api.JoinNames(v.ctx, v1.LintFinding{Kind: v1.LintNearSubjects, Names: names})
 }
 
+// joinTypedName makes a name that a visitor has typed, in its spelling in use, an alias of a subject.
+func joinTypedName(v *visit, subject, typed string) error {
+	other := &client.Names{Subject: strings.TrimSpace(typed)}
+	if other.Subject == "" {
+		return badRequest("Type the name to join.")
+	}
+
+	notes, err := v.api.AdoptSpellings(v.ctx, client.Spelling{Labels: v1.LabelsForWrite}, other)
+	if err != nil {
+		return err
+	}
+	if other.Subject == subject {
+		return badRequest("“%s” is read as the name of this subject. Type another name that it goes by.", clip(100, typed))
+	}
+
+	query := v.about(question{Subject: other.Subject}, 1)
+	query.NoAliases = true
+	own, err := v.api.Query(v.ctx, query)
+	if err != nil {
+		return err
+	}
+
+	for _, note := range notes {
+		v.warnings = append(v.warnings, strings.TrimSuffix(sentence(note), "."))
+	}
+	if len(own.Assertions) == 0 {
+		v.warnings = append(v.warnings, "No claim is about “"+clip(100, other.Subject)+"” yet")
+	}
+	return joinSubjects(v, []string{subject, other.Subject})
+}
+
 // joinNames makes the names in a form aliases of the first one.
 func joinNames(v *visit, form url.Values) error {
 	const maxNames = 64
 	names := form["name"]
 	if len(names) < 2 || len(names) > maxNames {
 		return badRequest("Give between 2 and %d names to join.", maxNames)
+	}
+	if !form.Has("kind") && len(names) == 2 { // the desk's names are in use as they are written
+		return joinTypedName(v, names[0], names[1])
 	}
 	if form.Get("kind") != v1.LintNearPredicates {
 		return joinSubjects(v, names)

@@ -117,7 +117,7 @@ func settle(v *visit, form url.Values) (*decided, error) {
 		var value *assertion.ObjectValue
 		denied = denied || i == 0 && form.Has("denied")
 		if i == 0 && typed != "" {
-			value = new(parseValue(typed))
+			value = new(v.decidedValue(typed, answer{&seen.Answer}, ranked.Explanation.Weights))
 			key = valueKey(*value)
 		}
 		for _, voice := range ranked.Explanation.Weights {
@@ -165,16 +165,30 @@ func (v *visit) decisionEnd(typed string) (uint64, error) {
 	return end, nil
 }
 
-// parseValue reads a number or boolean only if that loses nothing: 2.10 and 007 stay texts.
-func parseValue(text string) assertion.ObjectValue {
-	value, _ := literal.Value(text, "") // without a type it cannot fail
+// decidedValue reads a typed value as a new claim's is read. But a number that no source gives as a text stays a number,
+// so that settling.Objection stops it among words.
+func (v *visit) decidedValue(text string, a answer, voices []v1.VoiceWeight) assertion.ObjectValue {
+	stored, schema := a.Objects(), v.description(a.Predicate)
+	for _, voice := range voices { // the answer lists only one spelling of each value
+		stored = append(stored, voice.Object)
+	}
+
+	value := literal.Like(text, schema, stored)
+	if value.Kind() == assertion.KindText && !slices.Contains(stored, value) {
+		return literal.Like(text, schema, nil)
+	}
 	return value
 }
 
 var confirmation = regexp.MustCompile(` \(confirmed( [^()]*)?\)$`)
 
-// keepDecision makes the same decision again, so that the claims since count as seen.
+// keepDecision makes the same decision again, so that the claims since count as seen. Its end stays, unless one is typed.
 func keepDecision(v *visit, form url.Values) (*decided, error) {
+	end, err := v.decisionEnd(form.Get("valid_until"))
+	if err != nil {
+		return nil, err
+	}
+
 	seen, err := v.api.Answer(v.ctx, v.about(formQuestion(form), 0))
 	if err != nil {
 		return nil, err
@@ -184,7 +198,7 @@ func keepDecision(v *visit, form url.Values) (*decided, error) {
 		return nil, staleAnswer(&seen.Answer)
 	}
 	s.SetValues(held.Values())
-	s.Evidence, s.ValidUntil = held.Evidence, held.ValidUntil
+	s.Evidence, s.ValidUntil = held.Evidence, cmp.Or(end, held.ValidUntil)
 	if !held.Itemized { // which would otherwise change its meaning
 		v.ctx = client.Verbatim(v.ctx)
 	}

@@ -1,7 +1,10 @@
 package console
 
 import (
+	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -38,15 +41,45 @@ func isNumber(x assertion.ObjectValue) bool {
 // listedValue is the beginning of a value that stands among others.
 func listedValue(x v1.AnswerValue) string {
 	const width = 40
-	return series.Statement(clip(width, x.Text), x.Denied)
+	return withoutEscapes(series.Statement(clip(width, x.Text), x.Denied))
 }
+
+// quotedValue is a value in the quotes of package series.
+var quotedValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+
+// withoutEscapes puts the quoted values of a text in curly quotes, if one of them has a quote of its own. The API's
+// texts escape that with a backslash, and cannot change because receipts sign them.
+func withoutEscapes(text string) string {
+	if !strings.Contains(text, `\"`) {
+		return text
+	}
+
+	return quotedValue.ReplaceAllStringFunc(text, func(quoted string) string {
+		plain, err := strconv.Unquote(quoted)
+		if err != nil {
+			return quoted
+		}
+		return "“" + plain + "”"
+	})
+}
+
+// Wording is the answer's text. That of a single value is as it was stored.
+func (a answer) Wording() string {
+	if len(a.Shown) < 2 {
+		return a.Text
+	}
+	return withoutEscapes(a.Text)
+}
+
+// Why is the answer's reason.
+func (a answer) Why() string { return withoutEscapes(a.Reason) }
 
 // Headline is the answer's text. That of a single value can link to a subject or to its full text.
 func (a answer) Headline() value {
 	if len(a.Shown) == 1 {
 		return answerValue{AnswerValue: a.Shown[0]}.Label()
 	}
-	return textValue(a.Text)
+	return textValue(a.Wording())
 }
 
 // answerValue is a value of an answer, with the part that it plays there.
@@ -59,6 +92,14 @@ type answerValue struct {
 func (a answer) Listed() []answerValue {
 	return slices.Concat(inRole("Answer", a.Shown), inRole("Against", a.Against),
 		inRole("Compatible", a.Compatible), inRole("Previously", a.Previously))
+}
+
+// Objects are the listed values themselves.
+func (a answer) Objects() (objects []assertion.ObjectValue) {
+	for _, x := range a.Listed() {
+		objects = append(objects, x.Value)
+	}
+	return objects
 }
 
 func inRole(role string, values []v1.AnswerValue) []answerValue {

@@ -5,9 +5,9 @@ import (
 	"path"
 	"strings"
 	"testing"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/console/status"
 )
 
@@ -43,14 +43,37 @@ func TestFormsReturnToTheConsoleOnly(t *testing.T) {
 	}
 }
 
-func TestTypedValuesLoseNothing(t *testing.T) {
-	for _, text := range []string{"2.10", "007", "NaN", "+Inf", "9007199254740993", "True"} {
-		if got := parseValue(text); got != assertion.Text(text) {
-			t.Errorf("%q became the %v %v", text, got.Kind(), got)
+func TestProblemsAreWordedForPeople(t *testing.T) {
+	for _, c := range []struct{ given, want v1.Problem }{
+		{v1.Problem{Fix: "narrow the request, or accept the loss with strict=false"}, v1.Problem{Fix: "narrow the request"}},
+		{v1.Problem{Fix: "ask again, or allow a larger max_stale, or ask with consistency=local"}, v1.Problem{Fix: "ask again"}},
+		{v1.Problem{Status: 503, Fix: "/readyz tells when it is ready"}, v1.Problem{Fix: tryAgain}},
+		{v1.Problem{Fix: "write a=b, or a>b"}, v1.Problem{Fix: "write a=b, or a>b"}},
+		{v1.Problem{Detail: "2000 bytes in NFC, more than 1024"}, v1.Problem{Detail: "this is too long: it takes 2000 bytes, and there is room for 1024", Fix: "shorten it"}},
+		{v1.Problem{Code: v1.CodeNoLeader}, v1.Problem{Detail: "this failed, because the cluster had no leader on 1 Jan 1970, 00:01:00 UTC", Fix: "try again when it has one"}},
+	} {
+		if got := forPeople(c.given, time.Unix(60, 0)); got.Detail != c.want.Detail || got.Fix != c.want.Fix {
+			t.Errorf("%+v became %q and %q", c.given, got.Detail, got.Fix)
 		}
 	}
-	if parseValue("-44.2") != assertion.Number(-44.2) || parseValue("false") != assertion.Boolean(false) {
-		t.Error("numbers and booleans are not recognised")
+}
+
+func TestQuotesInValuesAreNotEscaped(t *testing.T) {
+	for text, want := range map[string]string{
+		`"5\" disk" or "a, b"`: `“5" disk” or “a, b”`,
+		`"a, b" or c`:          `"a, b" or c`,
+		`C:\new or "a\nb"`:     `C:\new or "a\nb"`,
+	} {
+		if got := withoutEscapes(text); got != want {
+			t.Errorf("%s is shown as %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestFindingsHaveCommandsAndLinks(t *testing.T) {
+	want := `run <code>stemectl a &lt;b&gt;</code>: <a href="/console/runbook/backup?in=operate">Manual: backup</a>; <a href="/console/runbook/lag">Runbook: lag</a>`
+	if got := marked("run `stemectl a <b>`: docs/operate/backup.md; docs/runbooks/lag.md"); string(got) != want {
+		t.Errorf("got %s", got)
 	}
 }
 

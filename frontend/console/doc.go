@@ -18,6 +18,10 @@
 //   - What a terminal shows too follows the rules of package presentation.
 //   - A form carries the log index that its page has shown, and stores nothing if what it is about has changed since.
 //     Sent again, to any node, it stores nothing and reports success (form.go).
+//   - One gesture is one action: no button takes the second click of a double click, or a key that repeats (static/gestures.js).
+//   - A refused form or filter comes back with what was typed (form_refused.go), and with advice that a visitor can
+//     follow (problem_words.go).
+//   - The node reads typed names, values and times, also for the script, as the other front ends do (state_*.go).
 //   - Stored text reaches a page only through html/template, after clip or visible, and
 //     inside an element that isolates its direction.
 //   - There is no inline script or style. Pictures are SVG, placed by attributes.

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -41,7 +42,7 @@ func (c *Console) form(do func(*visit, url.Values) (*page, error)) http.Handler 
 		if err == nil || !form.Has("back") {
 			return p, err
 		}
-		c.showAgain(v, err)
+		c.refuseForm(v, err)
 		return nil, nil
 	})
 }
@@ -101,10 +102,10 @@ func (f firstRead) RoundTrip(r *http.Request) (*http.Response, error) {
 // postingForm matches no stored text, in which templates escape "<".
 var postingForm = regexp.MustCompile(`<form [^>]*method="post"[^>]*>`)
 
-// withSeen adds seenField to the forms of a page.
+// withSeen adds seenField to the forms of a page. A form that is only sent again has that of its own page.
 func (v *visit) withSeen(page []byte) []byte {
 	index := v.firstIndex.Load()
-	if index == 0 {
+	if index == 0 || bytes.Contains(page, []byte(`" data-again>`)) {
 		return page
 	}
 	return postingForm.ReplaceAll(page, fmt.Appendf(nil, `${0}<input type="hidden" name="%s" value="%d">`, seenField, index))

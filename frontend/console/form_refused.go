@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ import (
 	"golang.org/x/net/html/atom"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/text/display"
 	"github.com/stemedb/stemedb/internal/text/series"
@@ -47,11 +49,14 @@ type refusedForm struct {
 	problemView
 	// Stale says that it was refused because of what its page had not shown.
 	Stale bool
+	// Unapplied says that it was a filter, and that the page is shown without it.
+	Unapplied bool
 	// Question is the one that it was about, if any.
 	Question *question
 	// Typed are the texts that the visitor would otherwise lose, if the page no longer has the form.
 	Typed []string
 
+	posted bool
 	action string
 	fields url.Values
 	edited func(name string) bool
@@ -59,21 +64,66 @@ type refusedForm struct {
 
 type refusedKey struct{}
 
-// showAgain answers a form that has failed with the page that it was on, as that is now.
-func (c *Console) showAgain(v *visit, cause error) {
+// refuseForm answers a posted form that has failed.
+func (c *Console) refuseForm(v *visit, cause error) {
 	form := v.r.PostForm
-	refused := &refusedForm{problemView: explain(cause), action: v.r.URL.Path, fields: form, edited: v.edited, Typed: typedTexts(form)}
-	refused.Back = localAddress(cmp.Or(form.Get("from"), form.Get("back")))
+	refused := &refusedForm{problemView: explain(cause), posted: true, action: v.r.URL.Path, fields: form, edited: v.edited, Typed: typedTexts(form)}
 	refused.noteChange(cause)
+	if refused.Stale {
+		refused.Detail = keyInText.ReplaceAllStringFunc(refused.Detail, v.nameKeyInText)
+	}
 	if form.Has("subject") && form.Has("last_decision") {
 		refused.Question = new(formQuestion(form))
 	}
+	c.showAgain(v, refused, cmp.Or(form.Get("from"), form.Get("back")))
+}
+
+// filtered serves a page with a form that sets its parameters. If those are refused, it shows the page without them,
+// and the form with what was typed. The parameters in about say which page it is, and stay.
+func (c *Console) filtered(build pageFunc, about ...string) http.Handler {
+	return c.page(func(v *visit) (*page, error) {
+		p, err := build(v)
+		if err == nil || explain(err).Status != http.StatusBadRequest || v.Refused() != nil {
+			return p, err
+		}
+
+		var kept []string
+		for _, name := range about {
+			kept = append(kept, name, v.Param(name))
+		}
+
+		back := address(v.r.URL.Path, kept...)
+		if back == v.With() { // no filter is at fault
+			return nil, err
+		}
+		c.showAgain(v, &refusedForm{problemView: explain(err), Unapplied: true, action: v.r.URL.Path, fields: v.params}, back)
+		return nil, nil
+	})
+}
+
+// showAgain answers a form that has failed with the page that it was on, as that is now.
+func (c *Console) showAgain(v *visit, refused *refusedForm, back string) {
+	refused.Back = localAddress(back)
 
 	again := v.r.Clone(context.WithValue(v.r.Context(), refusedKey{}, refused))
 	again.Method, again.Body, again.Form, again.PostForm = http.MethodGet, http.NoBody, nil, nil
 	again.URL, _ = url.Parse(refused.Back) // localAddress has parsed it
 	again.Header.Del("Accept-Encoding")    // the response to the form is compressed already
 	c.handler.ServeHTTP(v.w, again)
+}
+
+// withoutItsPage stands in for a form's page that cannot be made either. It offers to send the form again.
+func (f *refusedForm) withoutItsPage() *page {
+	view := problemView{Back: f.Back}
+	if f.posted && f.Status >= http.StatusInternalServerError {
+		view.Again = &unsavedView{Action: f.action, Fields: f.fields}
+	}
+	return &page{Template: "problem", Title: "That did not work", Data: view}
+}
+
+// isAbout reports whether there is a refused form, and it names a claim.
+func (f *refusedForm) isAbout(claim assertion.Hash) bool {
+	return f != nil && f.fields.Get("hash") == claim.String()
 }
 
 // noteChange words the refusal of a stale form for a person, who has named no log index.
@@ -88,6 +138,17 @@ func (f *refusedForm) noteChange(cause error) {
 	if fromNode && refusal.Decision != nil {
 		f.Detail = decisionNews(refusal.Decision)
 	}
+}
+
+// keyInText is how the node names a colleague of whom it has recorded only the API key.
+var keyInText = regexp.MustCompile(`\bby (key )?[0-9a-f]{16}\b`)
+
+func (v *visit) nameKeyInText(text string) string {
+	id := text[strings.LastIndex(text, " ")+1:]
+	if name := v.KeyCalled(id); name != id {
+		return "by " + clip(60, name)
+	}
+	return "by the API key " + id
 }
 
 func decisionNews(d *v1.PastDecision) string {
@@ -128,7 +189,7 @@ func (f *refusedForm) refill(page []byte) []byte {
 			copied = n
 		}
 	}
-	if form == nil {
+	if form == nil || hasAttribute(form, "data-again") {
 		return page
 	}
 
@@ -159,7 +220,7 @@ func (f *refusedForm) cameFrom(form *html.Node) bool {
 			return false
 		}
 	}
-	return sameAction && attribute(form, "method") == "post"
+	return sameAction && f.action != "" && f.posted == (attribute(form, "method") == "post")
 }
 
 // fill gives a field the value that was sent for it. A hidden field may have the same name, and then comes first.
@@ -187,7 +248,7 @@ func (f *refusedForm) fill(field *html.Node) {
 		field.AppendChild(&html.Node{Type: html.TextNode, Data: sent[0]})
 	}
 
-	if slices.ContainsFunc(field.Attr, func(a html.Attribute) bool { return a.Key == "checked" }) {
+	if hasAttribute(field, "checked") {
 		reveal(field)
 	}
 }
@@ -195,7 +256,7 @@ func (f *refusedForm) fill(field *html.Node) {
 // valueOf is what a browser sends for an option or a tick.
 func valueOf(n *html.Node) string {
 	switch {
-	case slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "value" }):
+	case hasAttribute(n, "value"):
 		return attribute(n, "value")
 	case n.FirstChild != nil:
 		return n.FirstChild.Data
@@ -219,6 +280,10 @@ func attribute(n *html.Node, name string) string {
 		}
 	}
 	return ""
+}
+
+func hasAttribute(n *html.Node, name string) bool {
+	return slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == name })
 }
 
 func setFlag(n *html.Node, name string, on bool) {

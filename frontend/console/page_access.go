@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -15,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/console/openid"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/text/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // roleTexts say what each role may do.
@@ -31,8 +34,10 @@ var roleTexts = map[assertion.Role]string{
 type accessView struct {
 	// Valid and Ended are the API keys, the newest first.
 	Valid, Ended []v1.Key
-	Roles        map[assertion.Role]string
-	Order        []assertion.Role
+	// Unlisted says that they cannot be read now.
+	Unlisted bool
+	Roles    map[assertion.Role]string
+	Order    []assertion.Role
 	// Rules give roles to those who sign in with a company account.
 	Rules []openid.Rule
 	// Now tells a form that is sent again from a new one.
@@ -63,9 +68,13 @@ func (accessView) Cites(k v1.Key) string {
 func (c *Console) accessPage(v *visit) (*page, error) {
 	var view accessView
 	listed, err := v.api.APIKeys(v.ctx)
+	if err != nil && v.Refused() != nil && explain(err).Status == http.StatusServiceUnavailable { // the form must stay
+		listed, err, view.Unlisted = new(v1.KeysResponse), nil, true
+	}
 	if err != nil {
 		return nil, err
 	}
+
 	slices.SortStableFunc(listed.Keys, func(a, b v1.Key) int { return cmp.Compare(b.CreatedAt, a.CreatedAt) })
 	for _, k := range listed.Keys {
 		if k.Revoked || k.Expired(uint64(v.now.Unix())) {
@@ -137,13 +146,35 @@ func (v *visit) newKey(form url.Values) (_ *v1.KeySecret, earlier *v1.Key, _ err
 
 	if shown, err := strconv.ParseUint(form.Get("shown"), 10, 64); err == nil {
 		earlier, err := v.findKey(func(k v1.Key) bool { return k.CreatedAt >= shown && !k.Revoked && madeFor(k, want) })
-		if err != nil || earlier != nil {
-			return nil, earlier, err
+		if err != nil {
+			return nil, nil, err
+		}
+		if earlier != nil {
+			return nil, earlier, v.checkCreator(earlier)
 		}
 	}
 
 	created, err := v.api.CreateAPIKey(v.ctx, *want)
 	return created, nil, err
+}
+
+// checkCreator refuses the form for a key that another administrator has just created. It must not be offered for rotation.
+func (v *visit) checkCreator(k *v1.Key) error {
+	if v.Key == nil { // all visitors are the same operator
+		return nil
+	}
+
+	found, err := v.api.Acts(v.ctx, client.ActsQuery{Kind: assertion.ActAPIKey, Subject: k.ID, Since: unixtime.Parameter(k.CreatedAt - min(k.CreatedAt, 60))})
+	if err != nil {
+		return err
+	}
+
+	for _, act := range found.Acts {
+		if act.Action == "create" && act.By.ID != v.Key.ID {
+			return stale("%s has just created a key for “%s” with the same rights", clip(60, keyName(act.By.ID, act.By.Name)), clip(60, k.Name))
+		}
+	}
+	return nil
 }
 
 // madeFor reports whether a key is what a request asks for. The choices for its expiry are weeks apart.
@@ -164,6 +195,13 @@ func (v *visit) wantedKey(form url.Values) (*v1.KeyRequest, error) {
 	want := v1.KeyRequest{Name: strings.TrimSpace(form.Get("name")), SubjectPrefix: strings.TrimSpace(form.Get("prefix"))}
 	if want.Name == "" {
 		return nil, badRequest("Say who the key is for. Their decisions will show that name.")
+	}
+	if strings.EqualFold(want.Name, auth.RootID) {
+		return nil, badRequest("“%s” is what the cluster's first key is called. Choose another name.", auth.RootID)
+	}
+	if last, _ := utf8.DecodeLastRuneInString(want.SubjectPrefix); unicode.IsLetter(last) || unicode.IsDigit(last) {
+		return nil, badRequest("“%s” would also open other subjects, such as “%[1]s2/plan”. End it with the mark that follows it in your subjects, "+
+			"as in “%[1]s/”. If you mean all that begin so, write “%[1]s*”.", clip(60, want.SubjectPrefix))
 	}
 	if err := want.Role.UnmarshalText([]byte(form.Get("role"))); err != nil {
 		return nil, err

@@ -2,12 +2,15 @@ package console
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/presentation"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/text/spelling"
 )
 
 // actsPerPage is how many acts one page lists.
@@ -23,6 +26,9 @@ type auditView struct {
 	Reads     *v1.AuditResponse
 	OnlyReads bool
 	NextReads string
+	// NoSuchKey says that nothing matches, and that no API key has the name in the filter. Similar are those that contain it.
+	NoSuchKey bool
+	Similar   []string
 }
 
 // Request and Gap put a record of a read into words.
@@ -80,7 +86,52 @@ var actTexts = map[string]string{
 	"sign_in settings_changed": "Ended everybody's sign-ins on a node",
 }
 
+// auditPage takes a part of a key's name too, if nothing matches it as it is.
 func auditPage(v *visit) (*page, error) {
+	view, err := v.readAudit()
+	if err != nil {
+		return nil, err
+	}
+
+	by := strings.TrimSpace(v.Param("by"))
+	if by != "" && v.Param("cursor") == "" && len(view.Acts) == 0 && (view.Reads == nil || len(view.Reads.Queries) == 0) {
+		view.NoSuchKey, view.Similar = v.keysLike(by)
+	}
+
+	if len(view.Similar) == 1 {
+		v.params.Set("by", view.Similar[0])
+		v.filterNote = "No API key is called “" + clip(60, by) + "”, so this page shows “" + clip(60, view.Similar[0]) + "”."
+		view, err = v.readAudit()
+	}
+	return &page{Template: "audit", Title: "Audit log", Data: view}, err
+}
+
+// keysLike reports whether no API key has a name or an id, and then returns the names that contain it.
+func (v *visit) keysLike(typed string) (unknown bool, names []string) {
+	listed, err := v.api.APIKeys(v.ctx)
+	if err != nil { // as without a leader, of which the page tells
+		return false, nil
+	}
+
+	for _, key := range listed.Keys {
+		name := key.Name
+		if name == "" || key.ID == auth.RootID {
+			name = key.ID
+		}
+
+		if strings.EqualFold(name, typed) || strings.EqualFold(key.ID, typed) {
+			return false, nil
+		}
+		if strings.Contains(spelling.Loose(name), spelling.Loose(strings.TrimSuffix(typed, "*"))) {
+			names = append(names, name)
+		}
+	}
+
+	slices.Sort(names)
+	return true, first(completions, slices.Compact(names))
+}
+
+func (v *visit) readAudit() (*auditView, error) {
 	since, until, err := v.period()
 	if err != nil {
 		return nil, err
@@ -110,7 +161,7 @@ func auditPage(v *visit) (*page, error) {
 			view.NextReads = v.With("kind", presentation.ReadKind, "cursor", view.Reads.NextCursor)
 		}
 	}
-	return &page{Template: "audit", Title: "Audit log", Data: view}, nil
+	return view, nil
 }
 
 func (view *auditView) addActs(v *visit, query client.ActsQuery) error {
@@ -121,19 +172,19 @@ func (view *auditView) addActs(v *visit, query client.ActsQuery) error {
 
 	view.Waiting, view.Next = len(got.Waiting), v.next(got.NextCursor)
 	for _, act := range got.Waiting {
-		row := newActRow(act)
+		row := v.actRow(act)
 		row.Waits = true
 		view.Acts = append(view.Acts, row)
 	}
 	for _, act := range got.Acts {
-		row := newActRow(act.AuditEvent)
+		row := v.actRow(act.AuditEvent)
 		row.RestoredBy = act.RestoredBy
 		view.Acts = append(view.Acts, row)
 	}
 	return nil
 }
 
-func newActRow(act assertion.AuditEvent) actRow {
+func (v *visit) actRow(act assertion.AuditEvent) actRow {
 	name := act.Topic + " " + act.Action
 	row := actRow{AuditEvent: act, What: cmp.Or(actTexts[name], actTexts[act.Topic], words(name)), Shown: act.Target}
 	if hash, err := assertion.ParseHash(act.Target); err == nil {
@@ -152,8 +203,26 @@ func newActRow(act assertion.AuditEvent) actRow {
 		row.Link = "/console/source/" + act.Target
 	case act.Topic == assertion.ActSigningKey:
 		row.Link = "/console/agent/" + act.Target
-	case name == "review approve", name == "overruling supersede", name == "overruling transition", name == "overruling correct":
-		row.Link = "/console/claim/" + act.Target
+	case act.Topic == assertion.ActReview, name == "overruling supersede", name == "overruling transition", name == "overruling correct":
+		v.nameClaim(&row)
 	}
 	return row
+}
+
+// nameClaim adds the question of the claim that an act is on. An erased claim keeps only its hash.
+func (v *visit) nameClaim(row *actRow) {
+	hash, err := assertion.ParseHash(row.Target)
+	if err != nil {
+		return
+	}
+
+	claim, err := v.api.Get(v.ctx, hash, v.consistency())
+	if err != nil || v.isInternal(&claim.Assertion) {
+		return
+	}
+
+	row.Link, row.Subject, row.Predicate = "/console/claim/"+row.Target, claim.Subject, claim.Predicate
+	if passage := (question{claim.Subject, claim.Predicate}).Passage(); passage != "" {
+		row.Subject, row.Predicate = passage, ""
+	}
 }

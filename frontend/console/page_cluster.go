@@ -3,7 +3,10 @@ package console
 import (
 	"context"
 	"fmt"
+	"html/template"
+	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -104,6 +107,33 @@ func (c *Console) examine(v *visit, cluster *v1.Cluster) (seen []doctor.Sighting
 		}
 	}
 	return seen, failed
+}
+
+// markup is a command in backticks, or the path of a page of the manual.
+var markup = regexp.MustCompile("`([^`]+)`|docs/([a-z]+)/([a-z-]+)\\.md")
+
+// marked turns a text of the doctor, which is written for a terminal, into HTML.
+func marked(text string) template.HTML {
+	return template.HTML(markup.ReplaceAllStringFunc(template.HTMLEscapeString(text), func(found string) string {
+		parts := markup.FindStringSubmatch(found)
+		command, folder, name := parts[1], parts[2], parts[3]
+		switch {
+		case command != "":
+			return "<code>" + command + "</code>"
+		case folder == "runbooks":
+			return fmt.Sprintf(`<a href="/console/runbook/%s">Runbook: %[1]s</a>`, name)
+		}
+		return fmt.Sprintf(`<a href="/console/runbook/%s?in=%s">Manual: %[1]s</a>`, name, folder)
+	}))
+}
+
+// markedFix is the fix of a finding, with a link to its runbook.
+func markedFix(f doctor.Finding) template.HTML {
+	runbook := "docs/runbooks/" + f.Runbook() + ".md"
+	if f.Runbook() == "" || strings.Contains(f.Fix, runbook) {
+		return marked(f.Fix)
+	}
+	return marked(f.Fix + " · " + runbook)
 }
 
 func scheme(encrypted bool) string {

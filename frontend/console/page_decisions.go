@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/importer/rows"
 	"github.com/stemedb/stemedb/internal/text/series"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 const decisionsPath = "/console/decisions"
@@ -103,9 +104,15 @@ func decisionsPage(v *visit) (*page, error) {
 	return &page{Template: "decisions", Title: "Who decided what", Data: view}, err
 }
 
-// decisionsOn returns the newest decisions and reopenings on a question, and the address of the older ones.
-func (v *visit) decisionsOn(q question) (rows []decisionRow, older string, _ error) {
-	found, err := v.historyOfQuestion(client.HistoryQuery{Query: v.about(q, rowsPerPage)})
+// decisionsOn returns the newest decisions and reopenings on a question, up to a time unless that is nil, and the
+// address of the older ones.
+func (v *visit) decisionsOn(q question, until *uint64) (rows []decisionRow, older string, _ error) {
+	query := client.HistoryQuery{Query: v.about(q, rowsPerPage)}
+	if until != nil && int64(*until) < v.now.Unix() {
+		query.Until = unixtime.Parameter(*until)
+	}
+
+	found, err := v.historyOfQuestion(query)
 	if err != nil {
 		return nil, "", err
 	}
@@ -113,7 +120,7 @@ func (v *visit) decisionsOn(q question) (rows []decisionRow, older string, _ err
 		rows = append(rows, v.decisionRow(&found.Decisions[i], ""))
 	}
 	if found.NextCursor != "" {
-		older = address(decisionsPath, "subject", q.Subject, "predicate", q.Predicate, "cursor", found.NextCursor)
+		older = address(decisionsPath, "subject", q.Subject, "predicate", q.Predicate, "until", query.Until, "cursor", found.NextCursor)
 	}
 	return rows, older, nil
 }

@@ -1,11 +1,14 @@
 package console
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/guard/limits"
@@ -31,14 +34,18 @@ type problemView struct {
 	Status                        int
 	Detail, Fix, Field, RequestID string
 	Back                          string
+	// Again is a form that can be sent again, or nil.
+	Again *unsavedView
 }
 
 func explain(err error) problemView {
 	if e, ok := errors.AsType[*client.Error](err); ok {
-		return problemView{Status: e.Status, Detail: e.Detail, Fix: e.Fix, Field: e.Field, RequestID: e.RequestID}.inWords()
+		p := forPeople(e.Problem, time.Now())
+		return problemView{Status: p.Status, Detail: p.Detail, Fix: p.Fix, Field: p.Field, RequestID: p.RequestID}.inWords()
 	}
 	if e, ok := errors.AsType[*assertion.Error](err); ok {
-		return problemView{Status: http.StatusBadRequest, Detail: e.Detail, Fix: e.Fix, Field: e.Field}.inWords()
+		p := forPeople(v1.Problem{Detail: e.Detail, Fix: e.Fix}, time.Now())
+		return problemView{Status: http.StatusBadRequest, Detail: p.Detail, Fix: p.Fix, Field: e.Field}.inWords()
 	}
 	if e, ok := errors.AsType[*limits.Refusal](err); ok {
 		return problemView{Status: http.StatusTooManyRequests, Detail: e.Detail, Fix: e.Fix}
@@ -49,7 +56,10 @@ func explain(err error) problemView {
 	if e, ok := errors.AsType[*staleError](err); ok {
 		return problemView{Status: http.StatusConflict, Detail: e.news}
 	}
-	return problemView{Status: http.StatusServiceUnavailable, Detail: err.Error(), Fix: "try again in a moment, or on another node"}
+	if errors.Is(err, context.DeadlineExceeded) {
+		return problemView{Status: http.StatusServiceUnavailable, Detail: "the node did not finish in time", Fix: tryAgain}
+	}
+	return problemView{Status: http.StatusServiceUnavailable, Detail: err.Error(), Fix: tryAgain}
 }
 
 // inWords spells out the name of the API's field that a problem is about. Only a complaint about the input
@@ -69,6 +79,10 @@ func (p problemView) inWords() problemView {
 }
 
 func problemPage(v *visit, err error) *page {
+	if refused := v.Refused(); refused != nil { // its banner has the reason already
+		return refused.withoutItsPage()
+	}
+
 	view, title := explain(err), "That did not work"
 	switch view.Status {
 	case http.StatusNotFound:

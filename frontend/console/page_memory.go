@@ -4,14 +4,18 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/memory/memories"
+	"github.com/stemedb/stemedb/frontend/presentation/eventtext"
 	"github.com/stemedb/stemedb/internal/text/display"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 const (
@@ -165,7 +169,8 @@ func (v *visit) memoryRows(claims []v1.Assertion, scope *string) (rows []memoryR
 		case memories.Outdated(a.Answer, c, uint64(v.now.Unix())):
 			row.Word, row.Now = v1.VerdictOutdated, a.Text
 		}
-		if v.Admin() && !v.Leaderless {
+		// A form that has just failed for want of a leader stays, with what was typed.
+		if v.Admin() && (!v.Leaderless || v.Refused().isAbout(c.Hash)) {
 			row.Back, row.Shown = v.With(), shownAnswer(a.Answer)
 		}
 		rows = append(rows, row)
@@ -202,7 +207,7 @@ func shownAnswer(a *v1.Answer) string {
 }
 
 // memoryChange changes a memory, and returns the name of the notice.
-type memoryChange func(context.Context, *memories.Editor, url.Values) (string, error)
+type memoryChange func(context.Context, *visit, *memories.Editor, url.Values) (string, error)
 
 // editMemory serves a form about a memory.
 func (c *Console) editMemory(change memoryChange) http.Handler {
@@ -218,7 +223,7 @@ func (c *Console) editMemory(change memoryChange) http.Handler {
 			return nil, err
 		}
 
-		notice, err := change(ctx, editor, form)
+		notice, err := change(ctx, v, editor, form)
 		switch {
 		case errors.Is(err, memories.ErrGone):
 			return nil, stale("%v", err)
@@ -261,15 +266,53 @@ func (v *visit) editorName() string {
 	return cmp.Or(v.Key.Name, v.Key.ID)
 }
 
-func forgetMemory(ctx context.Context, e *memories.Editor, form url.Values) (string, error) {
-	saidElsewhere, err := e.Forget(ctx, form.Has("earlier"))
-	if saidElsewhere {
-		return "forget-elsewhere", err
+func forgetMemory(ctx context.Context, v *visit, e *memories.Editor, form url.Values) (string, error) {
+	done, err := e.Forget(ctx, form.Has("earlier"))
+	if err != nil {
+		return "", err
 	}
-	return "forget", err
+
+	notice := "forget"
+	if done.SaidElsewhere {
+		notice = "forget-elsewhere"
+	}
+	return withDetail(withDetail(notice, v.nameFacts("Forgotten with it", done.Dropped)), v.nameFacts("Counting again", done.Restored)), nil
 }
 
-func correctMemory(ctx context.Context, e *memories.Editor, form url.Values) (string, error) {
+// nameFacts lists the first of some claims after a heading, in few enough bytes for a notice. It is empty if there are none.
+func (v *visit) nameFacts(heading string, claims []assertion.Hash) string {
+	const mostReads, mostBytes = 10, 700
+
+	var named []string
+	more, size := max(len(claims)-mostReads, 0), 0
+	for _, hash := range first(mostReads, claims) {
+		claim, err := v.api.Get(v.ctx, hash, v.consistency())
+		if err != nil { // the change is stored all the same
+			more++
+			continue
+		}
+
+		subject := strings.TrimPrefix(claim.Subject, memories.ScopeOf(claim.Subject))
+		fact := fmt.Sprintf("%s · %s “%s”", clip(30, subject), clip(30, words(claim.Predicate)), clip(50, eventtext.ClaimValue(&claim.Assertion)))
+		switch {
+		case assertion.IsPassage(claim.Predicate) || slices.Contains(named, fact):
+		case size+len(fact) > mostBytes:
+			more++
+		default:
+			named, size = append(named, fact), size+len(fact)
+		}
+	}
+
+	if more > 0 {
+		named = append(named, count(more, "other claim"))
+	}
+	if len(named) == 0 {
+		return ""
+	}
+	return heading + ": " + series.Join(named, "and") + "."
+}
+
+func correctMemory(ctx context.Context, _ *visit, e *memories.Editor, form url.Values) (string, error) {
 	value, err := memories.Typed(withHidden(form.Get("value"), e.Memory.Object.String()), e.Memory.Object)
 	if err != nil {
 		return "", badRequest("Nothing was changed, because %v.", err)
@@ -279,6 +322,10 @@ func correctMemory(ctx context.Context, e *memories.Editor, form url.Values) (st
 		return "correct-same", nil
 	}
 
+	notice := "correct"
+	if memories.FromText(e.Memory) {
+		notice = "correct-quoted"
+	}
 	done, err := e.Correct(ctx, value, affirms)
-	return withDetail("correct", done.String()), err
+	return withDetail(notice, done.String()), err
 }

@@ -135,7 +135,7 @@ func (v *visit) askedQuestion() (client.Query, error) {
 	query := v.about(question{v.Param("subject"), v.Param("predicate")}, 0)
 	query.Lens, query.Decay = cmp.Or(v.Param("lens"), defaultLens), v.Param("decay")
 	if err := query.SetPast(v.Param("as_of"), v.Param("known_at"), v.now); err != nil {
-		return query, badRequest("The date cannot be read (%v).", err)
+		return query, unreadableDate(err)
 	}
 	return query, nil
 }
@@ -150,7 +150,7 @@ func (v *visit) askedAnswer(query client.Query) (*v1.AnswerResponse, error) {
 func (v *visit) period() (since, until string, _ error) {
 	since, until, err := unixtime.ResolvePeriod(strings.TrimSpace(v.Param("since")), strings.TrimSpace(v.Param("until")), v.now)
 	if err != nil {
-		return "", "", badRequest("The date cannot be read (%v).", err)
+		return "", "", unreadableDate(err)
 	}
 	return since, until, nil
 }

@@ -51,7 +51,10 @@ func (e historyEvent) follows(d *decisionRow) bool {
 type period struct {
 	From   uint64
 	Answer answer
-	URL    string
+	// URL opens that answer. It is empty if another one followed within the second, which is all that an address can name.
+	URL string
+	// Sources are those of the claims that began it.
+	Sources []string
 	// Cause says what began it. Only the timeline by storage knows that.
 	Cause string
 	// logIndex is that of the entry that began it, or 0.
@@ -65,7 +68,12 @@ type period struct {
 
 // history lists the answers to a question with the decisions among them, by when things were stored or by their dates.
 func (v *visit) history(query client.Query, known bool, current answer) (*historyView, error) {
-	decisions, older, err := v.decisionsOn(question{query.Subject, query.Predicate})
+	until := query.KnownAt
+	if !known && query.AsOf != nil && (until == nil || *query.AsOf < *until) {
+		until = query.AsOf
+	}
+
+	decisions, older, err := v.decisionsOn(question{query.Subject, query.Predicate}, until)
 	if err != nil {
 		return nil, err
 	}
@@ -114,16 +122,32 @@ func (view *historyView) readTimeline(v *visit, query client.Query, decisions []
 	}
 
 	for i := range got.Steps {
-		step := &got.Steps[i]
-		view.Periods = append(view.Periods, period{
-			From: step.At, logIndex: step.LogIndex, Answer: answer{&step.Answer}, Cause: eventtext.Cause(step), Latest: step.Cause == v1.CauseAge || step.Cause == v1.CauseHorizon,
-			URL: v.With("history", "", "steps", "", "as_of", "", "known_at", inAddress(step.At)),
-		})
+		view.Periods = append(view.Periods, v.periodOf(&got.Steps[i]))
 	}
 
 	start, end := got.Steps[len(got.Steps)-1].At, cmp.Or(got.Steps[0].Until, got.To)
 	view.place(end)
 	return slices.DeleteFunc(decisions, func(d decisionRow) bool { return d.At > end || d.At < start && view.Earlier != "" }), nil
+}
+
+func (v *visit) periodOf(step *v1.AnswerStep) period {
+	p := period{
+		From: step.At, logIndex: step.LogIndex, Answer: answer{&step.Answer}, Cause: eventtext.Cause(step),
+		Latest: step.Cause == v1.CauseAge || step.Cause == v1.CauseHorizon,
+	}
+	if step.Until != step.At {
+		p.URL = v.With("history", "", "steps", "", "as_of", "", "known_at", inAddress(step.At))
+	}
+
+	for _, e := range step.Events {
+		if e.Assertion == nil || v.isInternal(e.Assertion) {
+			continue
+		}
+		if name := v.sourceTitle(e.Assertion); !slices.Contains(p.Sources, name) {
+			p.Sources = append(p.Sources, name)
+		}
+	}
+	return p
 }
 
 func inAddress(at uint64) string { return time.Unix(int64(at), 0).UTC().Format(time.RFC3339) }

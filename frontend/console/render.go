@@ -47,7 +47,7 @@ func parsePage(name string) (*template.Template, error) {
 		"finding": findingText, "attribution": v1.Attribution, "classes": assertion.SourceClasses,
 		"classExample": classExample, "classAgeing": classAgeing, "fullStop": fullStop, "listedValue": listedValue, "subject": subjectName,
 		"agreement": presentation.Agreement, "reliability": presentation.Reliability, "copying": presentation.Copying,
-		"keyName": keyName, "display": display.Value, "list": func(items ...string) []string { return items },
+		"marked": marked, "markedFix": markedFix, "keyName": keyName, "display": display.Value, "list": func(items ...string) []string { return items },
 	}).ParseFS(files, "templates/shared/*.html", "templates/"+name+".html")
 }
 

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -210,6 +211,9 @@ func (v *visit) Reviewer() bool { return auth.May(v.Key, auth.Review) }
 
 func (v *visit) Describer() bool { return auth.May(v.Key, auth.Describe) && !v.Scoped() }
 
+// Overrules reports whether the visitor can retract anybody's claim. Without API keys, the node lets only signers do so.
+func (v *visit) Overrules() bool { return v.Key != nil && v.Admin() }
+
 // Who names the person or the API key that has signed in.
 func (v *visit) Who() string {
 	if assertion.IsPerson(v.Key.ID) {
@@ -222,6 +226,9 @@ func (v *visit) Who() string {
 func keyName(id, name string) string {
 	if name == "" || id == auth.RootID {
 		return id
+	}
+	if strings.EqualFold(name, auth.RootID) { // it must not pass for that key
+		return name + " (" + id + ")"
 	}
 	return name
 }

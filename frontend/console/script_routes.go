@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -29,14 +30,30 @@ var scriptRoutes = []string{
 	"GET /v1/watch",
 }
 
-// forward hands a request of the script to the API, in the visitor's session.
+// forward hands a request of the script to the API, in the visitor's session. A refusal gets the words that a page would have.
 func (c *Console) forward(w http.ResponseWriter, r *http.Request) {
 	_, api, err := c.session(r)
-	if err == nil {
-		api.ServeHTTP(w, r)
+	if err != nil {
+		sendProblem(w, scriptAPI+r.URL.Path, err, "sign in again")
 		return
 	}
-	sendProblem(w, scriptAPI+r.URL.Path, err, "sign in again")
+
+	r.Header.Del("Accept-Encoding") // a compressed refusal could not be reworded
+	held := &unlessRefused{ResponseWriter: w}
+	api.ServeHTTP(held, r)
+	if held.refusedWith == 0 {
+		return
+	}
+
+	body := held.problem.Bytes()
+	var problem v1.Problem
+	if json.Unmarshal(body, &problem) == nil {
+		body, _ = json.Marshal(forPeople(problem, time.Now())) // it was read from JSON
+	}
+
+	w.Header().Del("Content-Length")
+	w.WriteHeader(held.refusedWith)
+	_, _ = w.Write(body) // fails only if the browser has left
 }
 
 // sendProblem tells a program why it has no session. fix is what to do about a key or a session that is not valid.

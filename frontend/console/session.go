@@ -65,6 +65,10 @@ func (c *Console) signInFailed(v *visit, back string, err error) *page {
 	}
 	c.config.Logger.Log(v.ctx, level, "a sign-in to the console was refused", "remote", v.r.RemoteAddr, "error", err)
 	view := signInView{Back: back, Company: c.companyLink(back), Problem: sentence(err.Error())}
+	if errors.As(err, new(providerError)) {
+		view.Problem = "Single sign-on cannot be used now, because its provider does not answer as it should. Try again in a moment, or sign in with an API key. " +
+			"An administrator finds the cause in this node's log."
+	}
 	return &page{Template: "sign-in", Title: "Sign in", Status: status, Data: view}
 }
 

@@ -61,7 +61,7 @@ func (c *Console) beginCompanySignIn(v *visit) (*page, error) {
 	}
 	begun, provider, err := c.config.OpenID.Begin(v.ctx, cmp.Or(c.config.OpenID.RedirectURL, v.origin()+CallbackPath), cookie(v.r, signedOutCookie) != "")
 	if err != nil {
-		return c.signInFailed(v, back, err), nil
+		return c.signInFailed(v, back, ofProvider(err)), nil
 	}
 	begun.Team = v.Param("team")
 	if len(back) > maxBack {
@@ -87,6 +87,7 @@ func (c *Console) finishCompanySignIn(v *visit) (*page, error) {
 		return c.signInFailed(v, back, fmt.Errorf("%w: the provider says: %.200s (%.40s)", auth.ErrSignInRefused, cmp.Or(v.Param("error_description"), "no"), code)), nil
 	}
 	person, err := c.config.OpenID.Finish(v.ctx, a.Attempt, v.Param("code"))
+	err = ofProvider(err)
 	var token string
 	if err == nil {
 		token, err = c.config.API.SignInPerson(v.ctx, person.Person)
@@ -106,6 +107,17 @@ func (c *Console) finishCompanySignIn(v *visit) (*page, error) {
 	}
 	v.setCookie(teamsCookie, teams.Encode(), auth.SessionLifetime)
 	return c.enter(v, token, back)
+}
+
+// providerError says that the provider could not be asked. Its cause is for the node's log.
+type providerError struct{ error }
+
+// ofProvider marks an error of the provider, unless that has refused the person.
+func ofProvider(err error) error {
+	if err == nil || errors.Is(err, auth.ErrSignInRefused) {
+		return err
+	}
+	return providerError{err}
 }
 
 // teamChoice offers the teams of a person. More says that the browser cannot keep the names of all.

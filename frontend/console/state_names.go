@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/text/spelling"
 )
 
@@ -51,16 +52,20 @@ func (c *completer) add(name string, hash *assertion.Hash) {
 func (c *completer) full() bool { return len(c.found) >= completions }
 
 // completeField answers the script about the field that the parameter "field" names: with the names in use, or
-// with the time that the date stands for.
+// with what the date or the value stands for.
 func completeField(v *visit) (*page, error) {
-	if v.Param("field") == "date" {
+	switch v.Param("field") {
+	case "date":
 		return answerDate(v)
+	case "value":
+		return answerValueField(v)
 	}
+
 	complete := map[string]func(*completer) error{
 		"subject": v.completeSubject, "predicate": v.completePredicate, "source": v.completeSource,
 	}[v.Param("field")]
 	if complete == nil {
-		return nil, badRequest("The field must be subject, predicate, source or date.")
+		return nil, badRequest("The field must be subject, predicate, source, value or date.")
 	}
 	c := &completer{typed: v.Param(v.Param("field")), found: []completion{}}
 	if err := complete(c); err != nil && !unaskable(err) {
@@ -183,6 +188,12 @@ func nearQuestions(v *visit) (*page, error) {
 	const most = 3
 	asked, near := question{v.Param("subject"), v.Param("predicate")}, []nearQuestion{}
 	found, err := v.api.Answer(v.ctx, v.about(asked, 0))
+	if rowlabel.WorthFinding(found, err) {
+		if rows := v.labelledQuestions(asked); len(rows) > 0 {
+			return v.sendJSON(rows)
+		}
+	}
+
 	if unaskable(err) || err == nil && found.Verdict != v1.VerdictNone {
 		return v.sendJSON(near)
 	} else if err != nil {
@@ -204,6 +215,17 @@ func nearQuestions(v *visit) (*page, error) {
 		}
 	}
 	return v.sendJSON(near)
+}
+
+// labelledQuestions are those on the matched rows whose label is a question's subject. A claim on the label would miss them.
+func (v *visit) labelledQuestions(asked question) (near []nearQuestion) {
+	const most, namedRecords = 10, 3
+	for _, row := range first(most, v.findLabel(asked.Subject).Rows) {
+		records := cmp.Or(strings.Join(first(namedRecords, row.Records), ", "), row.Key)
+		label := clip(labelLength, row.Label) + " (the row of " + clip(keyLength, records) + ") · " + clip(60, asked.Predicate)
+		near = append(near, nearQuestion{row.Key, asked.Predicate, label, true})
+	}
+	return near
 }
 
 func slip(a, b string) bool { return spelling.Loose(a) == spelling.Loose(b) || spelling.Typo(a, b) }

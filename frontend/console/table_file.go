@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/console/tableview"
@@ -17,8 +18,8 @@ const tableFilePath = tableview.Path + "/file"
 // byteOrderMark makes Excel read a CSV file as UTF-8.
 const byteOrderMark = "\ufeff"
 
-// tableFile lets the API stream a table to the visitor, for as long as that takes. Only a refusal
-// becomes a page.
+// tableFile lets the API stream a table to the visitor, for as long as that takes. A refusal
+// is shown above the table.
 func (c *Console) tableFile(v *visit) (*page, error) {
 	_, api, err := c.session(v.r)
 	if err != nil {
@@ -31,7 +32,7 @@ func (c *Console) tableFile(v *visit) (*page, error) {
 		w.preamble = byteOrderMark
 	}
 	api.ServeHTTP(w, request)
-	if !w.refused {
+	if w.refusedWith == 0 {
 		return nil, nil
 	}
 	v.w.Header().Del("Content-Length")
@@ -39,27 +40,36 @@ func (c *Console) tableFile(v *visit) (*page, error) {
 	if err := json.Unmarshal(w.problem.Bytes(), &refusal.Problem); err != nil {
 		return nil, fmt.Errorf("the table was refused, and the reason cannot be read: %w", err)
 	}
-	return nil, refusal
+
+	refusal.Field = "" // the visitor has filled in none
+	back := tableview.Path
+	if from, err := url.Parse(v.r.Referer()); err == nil && from.Path == tableview.Path {
+		back = from.RequestURI()
+	}
+	c.showAgain(v, &refusedForm{problemView: explain(refusal)}, back)
+	return nil, nil
 }
 
 // unlessRefused passes a response on, but keeps one with an error status to itself.
 type unlessRefused struct {
 	http.ResponseWriter
-	refused bool
-	problem bytes.Buffer
+	// refusedWith is that status, or 0.
+	refusedWith int
+	problem     bytes.Buffer
 	// preamble is sent before the first bytes.
 	preamble string
 }
 
 func (w *unlessRefused) WriteHeader(status int) {
-	w.refused = status >= http.StatusBadRequest
-	if !w.refused {
-		w.ResponseWriter.WriteHeader(status)
+	if status >= http.StatusBadRequest {
+		w.refusedWith = status
+		return
 	}
+	w.ResponseWriter.WriteHeader(status)
 }
 
 func (w *unlessRefused) Write(p []byte) (int, error) {
-	if w.refused {
+	if w.refusedWith != 0 {
 		return w.problem.Write(p)
 	}
 

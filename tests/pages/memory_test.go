@@ -110,7 +110,8 @@ func (b *browser) editTexts() {
 	b.name("ada", "ada", "Planner", year2020)
 	b.counted("/").lacks("no answers yet").in("memories").shows("My job is nursing. By Planner", "from chat in the scope ann", "own a cat. Outdated")
 
-	b.editPassage("forget", passages[1], "").shows("The memory is forgotten").lacks("Porto")
+	b.editPassage("forget", passages[1], "").
+		shows("The memory is forgotten", "Forgotten with it: me · city “Porto”.", "Counting again: me · city “Graz”.").in("memories").lacks("Porto")
 	b.answers("ann/me", "city", "Graz single_source")
 	b.editPassage("correct", passages[1], "I moved to Faro.").status(http.StatusConflict).shows("in the meantime")
 

@@ -135,7 +135,7 @@ func TestStoredTextStaysText(t *testing.T) {
 			}
 		}
 		p.lacks("\u202e")
-		scripts := 1
+		scripts := 2 // those of the layout
 		if p.Request.URL.Path == "/console/proof" {
 			scripts = 0
 		}

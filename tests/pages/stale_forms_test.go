@@ -93,7 +93,7 @@ func TestAMemoryIsCorrectedOnlyAsItWasShown(t *testing.T) {
 	s := start(t, 1)
 	b := s.signIn(rootKey)
 	b.chat(client.InScope(t.Context(), "ann/"), `[{"subject":"me","predicate":"allergy","value":"nuts","quote":"allergic to nuts"}]`, "I am allergic to nuts.")
-	b.open("/console/memory").submit("Save the correction", "value", "shellfish").shows("allergy shellfish").lacks("previously")
+	b.open("/console/memory").submit("Save the correction", "value", "shellfish").shows("allergy shellfish", "still has the old words").lacks("previously")
 
 	s.remember("ada", "bo/me", "home", "a call", assertion.Text("Graz"))
 	old := b.open("/console/memory?scope=bo")

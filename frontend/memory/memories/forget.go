@@ -12,25 +12,32 @@ import (
 
 const forgotten = "Forgotten in the console"
 
+// Forgetting says what Editor.Forget has done besides retracting the memory.
+type Forgetting struct {
+	// SaidElsewhere says that another claim or a text still says the same.
+	SaidElsewhere bool
+	// Dropped are the claims that went with a passage, and Restored those that it had outdated.
+	Dropped, Restored []assertion.Hash
+}
+
 // Forget retracts the memory: a passage with the claims that were extracted from it, or a value as
-// often as its agent has stated it. It reports whether another claim or a text still says the same.
-// With earlierToo, the agent's previous values go first, since they would count again.
-func (e *Editor) Forget(ctx context.Context, earlierToo bool) (saidElsewhere bool, _ error) {
+// often as its agent has stated it. With earlierToo, the agent's previous values go first, since they would count again.
+func (e *Editor) Forget(ctx context.Context, earlierToo bool) (done Forgetting, _ error) {
 	if e.forgotten {
-		return false, nil
+		return done, nil
 	}
 	if e.Memory.Superseded {
-		return false, ErrGone
+		return done, ErrGone
 	}
 
 	requests, err := e.requests(ctx)
 	if err != nil {
-		return false, err
+		return done, err
 	}
 	if earlierToo {
 		earlier, err := e.previousValues(ctx)
 		if err != nil {
-			return false, err
+			return done, err
 		}
 		requests = append(earlier, requests...)
 	}
@@ -40,28 +47,37 @@ func (e *Editor) Forget(ctx context.Context, earlierToo bool) (saidElsewhere boo
 	for _, request := range requests { // each plan is made after the one before has been carried out
 		plan, err := forgetting.Prepare(ctx, e.api, "", request)
 		if err != nil {
-			return false, err
+			return done, err
 		}
 		if request.Passage == nil {
 			if err := e.undecide(ctx, plan); err != nil {
-				return false, err
+				return done, err
 			}
 		}
-		if _, err := plan.CarryOut(client.Vouch(ctx), e.api, e.key, forgotten); err != nil {
-			return false, err
+
+		carried, err := plan.CarryOut(client.Vouch(ctx), e.api, e.key, forgotten)
+		if err != nil {
+			return done, err
 		}
-		saidElsewhere = saidElsewhere || len(plan.Texts) > 0
+
+		if request.Passage != nil {
+			done.Dropped = append(done.Dropped, slices.DeleteFunc(slices.Clone(plan.Claims), func(h assertion.Hash) bool { return h == *request.Passage })...)
+		}
+		done.Restored = append(done.Restored, carried.Restored...)
+		done.SaidElsewhere = done.SaidElsewhere || len(plan.Texts) > 0
 		others = append(others, plan.Others...)
 		retracted = append(retracted, plan.Claims...)
 	}
 	if !slices.Contains(retracted, e.Memory.Hash) { // its first signature is void, so its plan was another agent's
 		retracted = append(retracted, e.Memory.Hash)
 		if err := e.retract(ctx, forgotten, []assertion.Hash{e.Memory.Hash}); err != nil {
-			return false, err
+			return done, err
 		}
 	}
+
 	stays := func(o v1.StillStated) bool { return !slices.Contains(retracted, o.Hash) }
-	return saidElsewhere || slices.ContainsFunc(others, stays), nil
+	done.SaidElsewhere = done.SaidElsewhere || slices.ContainsFunc(others, stays)
+	return done, nil
 }
 
 // previousValues returns a request to forget each value that the answer lists as an earlier one.

@@ -4,14 +4,13 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/memory/extracted"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 // Names in source_metadata.
@@ -50,6 +49,11 @@ func StoredByAgent(claim *v1.Assertion) bool {
 // CorrectedBy is the name that an Editor has given for itself in a correction, and "" for any other claim.
 func CorrectedBy(claim *v1.Assertion) string { return field(claim, metaCorrectedBy) }
 
+// FromText reports whether a claim was extracted from a message or another text.
+func FromText(claim *v1.Assertion) bool {
+	return !assertion.IsPassage(claim.Predicate) && field(claim, assertion.MetaText) != ""
+}
+
 // Among reports whether a claim counts for one of some values of an answer.
 func Among(values []v1.AnswerValue, claim *v1.Assertion) bool {
 	denies := claim.Signed().Qualifiers().Denies
@@ -70,9 +74,13 @@ func Typed(text string, old assertion.ObjectValue) (assertion.ObjectValue, error
 	case isReference:
 		return assertion.Reference(text), nil
 	case isNumber:
-		n, err := strconv.ParseFloat(text, 64)
-		if err != nil || math.IsNaN(n) || math.IsInf(n, 0) {
+		if _, err := literal.Number(text); err != nil {
 			return old, errors.New("this memory is a number; type one such as 12500.5, without a unit or commas")
+		}
+
+		n, err := literal.ExactNumber(text)
+		if err != nil {
+			return old, errors.New("this memory is a number, which cannot hold so many digits")
 		}
 		return assertion.Number(n), nil
 	case !isBoolean:

@@ -6,6 +6,9 @@ import { noteForNextPage } from "./notes.js";
 import { api, SignedOut } from "./session.js";
 import { signerAmong } from "./signers.js";
 
+/** So much of a value shows its type. All of a long one might not fit into an address. */
+const TYPED_CHARACTERS = 100;
+
 type Form = Record<string, string | undefined>;
 
 /** Returns the page to go to afterwards, or nothing to reload this one. */
@@ -32,9 +35,8 @@ export const actions: Record<string, Action> = {
   },
 
   async claim(key, form) {
-    const { value = "", type, quote, source_class, confidence, date } = form;
+    const { value = "", type = "auto", quote, source_class, confidence, date } = form;
     if (!value) throw new Error("enter a value that is more than spaces");
-    const typed = typedValue(value, type);
     const dated = date ? await readDate(date) : undefined;
     if (form.exact === undefined) await confirmNewQuestion();
     const source_hash = await sourceInUse();
@@ -50,7 +52,7 @@ export const actions: Record<string, Action> = {
     const claim = await signClaim(key, {
       subject,
       predicate,
-      value: typed,
+      value: await readValue(value, type === "auto" ? "" : type, { subject, predicate }),
       ...(source_hash ? { source_hash } : { source }),
       source_class: source_class as Schemas["SourceClass"],
       source_metadata: { source, quote: quote || undefined },
@@ -106,34 +108,29 @@ function secondFor(purpose: string, fields: unknown): number {
   return second;
 }
 
-/** Has the node read a time, so that the form takes whatever the command line takes. Returns unix seconds. */
-async function readDate(date: string): Promise<number> {
-  const query = new URLSearchParams({ field: "date", date, utc_offset: String(-new Date().getTimezoneOffset()) });
-  const response = await fetch(`/console/state/names?${query}`);
+/** Has the node read a field of the form, so that it takes whatever the command line takes. */
+async function readField<T>(field: string, parameters: Record<string, string>): Promise<T> {
+  const response = await fetch(`/console/state/names?${new URLSearchParams({ field, ...parameters })}`);
   if (response.redirected || response.status === 401) throw new SignedOut();
-  if (!response.ok) throw new Error(`the node could not read the date (status ${response.status}); try again`);
-  const { timestamp, problem }: { timestamp: number; problem?: string } = await response.json();
-  if (problem) throw new Error(problem);
-  return timestamp;
+  if (!response.ok) throw new Error(`the node could not read the ${field} (status ${response.status}); try again`);
+
+  const read: T & { problem?: string } = await response.json();
+  if (read.problem) throw new Error(read.problem);
+  return read;
 }
 
-function typedValue(text: string, type: string | undefined): Value {
-  const isBoolean = text === "true" || text === "false";
-  const isNumber = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text);
-  switch (type) {
-    case "Text":
-      return text;
-    case "Reference":
-      return reference(text);
-    case "Boolean":
-      if (!isBoolean) throw new Error("the value must be true or false");
-      return text === "true";
-    case "Number":
-      if (!isNumber) throw new Error("the value must be a number such as 44.2, without a unit");
-      return Number(text);
-    default:
-      if (isBoolean) return text === "true";
-      // Only if it prints the same: 007, 1.10 and long identifiers stay text.
-      return isNumber && String(Number(text)) === text ? Number(text) : text;
-  }
+/** Returns unix seconds. */
+async function readDate(date: string): Promise<number> {
+  const utc_offset = String(-new Date().getTimezoneOffset());
+  return (await readField<{ timestamp: number }>("date", { date, utc_offset })).timestamp;
+}
+
+/** Without a type, the value takes that of its question. */
+async function readValue(text: string, type: string, question: Record<string, string>): Promise<Value> {
+  const beginning = text.slice(0, TYPED_CHARACTERS);
+  type Read = { object: { type: string; value: Value } };
+  const { object } = await readField<Read>("value", { ...question, value: beginning, type });
+
+  if (object.type === "Reference") return reference(text);
+  return object.type === "Text" || beginning !== text ? text : object.value;
 }

@@ -20,6 +20,7 @@ async function fetchPage(url: string, body?: URLSearchParams): Promise<Document>
 const textOf = (element: Element | null) => element?.textContent?.replace(/\s+/g, " ").trim() ?? "";
 const stateOf = (entry: Element) => entry.querySelector("[name=last_decision]")?.outerHTML + textOf(entry);
 const reasonOf = (entry?: Element) => entry?.querySelector<HTMLInputElement>("[name=reason]") ?? null;
+const hasTyping = (entry: Element) => all<HTMLInputElement>("input:not([type])", entry).some(({ value }) => value);
 
 /** A key, or what the pointer has done to an item of the queue. */
 type Input = { key: string } | { item: HTMLElement; act: () => unknown };
@@ -48,6 +49,8 @@ class Desk {
   /** The outcomes that can be undone, the newest last. */
   #undoable: HTMLElement[] = [];
   #busy = false;
+  /** The key that was pressed last, if it has acted as a shortcut. */
+  #shortcut?: string;
   /** What has arrived while the desk was busy, the oldest first. */
   #kept: Input[] = [];
   /** The log index of the newest page that was taken in, and the address of the furthest one. */
@@ -138,6 +141,12 @@ class Desk {
     const target = event.target as HTMLElement;
     const elsewhere = !this.queue.contains(target) && !target.matches("body, main");
     if (elsewhere || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
+    // A key that is held down must not decide or undo what nobody has read, nor fill the reason that it has opened.
+    if (event.repeat && event.key === this.#shortcut && !"jk".includes(event.key)) {
+      event.preventDefault();
+      return;
+    }
+    if (!event.repeat) this.#shortcut = undefined;
     if (this.#busy) {
       this.#keepKey(event);
       return;
@@ -145,7 +154,7 @@ class Desk {
     const action = target.matches("input") ? this.#actionInReason(event.key) : this.#action(event.key);
     if (!action) return;
     event.preventDefault();
-    // A key that is held down must not decide or undo what nobody has read.
+    this.#shortcut = event.key;
     if (!event.repeat || "jk".includes(event.key)) action();
   }
 
@@ -317,7 +326,7 @@ class Desk {
     for (const entry of this.#entries()) {
       const twin = arrived.get(entry.id);
       arrived.delete(entry.id);
-      if (entry === this.#current || entry.matches(":hover") || reasonOf(entry)?.value) continue;
+      if (entry === this.#current || entry.matches(":hover") || hasTyping(entry)) continue;
       if (this.#kept.some((input) => "item" in input && input.item === entry)) continue;
       if (twin && stateOf(twin) !== stateOf(entry)) entry.replaceWith(twin);
       if (!twin && entry.dataset.page === page) entry.remove();

@@ -1,4 +1,4 @@
-// The console's one script. The server renders the pages; this adds what only a browser can do: keep a key, sign
+// The console's main script. The server renders the pages; this adds what only a browser can do: keep a key, sign
 // with it, and follow changes. It finds its work by data- attributes, and only ever inserts users' text as text.
 import { setUpDesk } from "./desk.js";
 import { all } from "./dom.js";

@@ -235,6 +235,23 @@ test("keys that were pressed ahead never answer another entry than the next in s
   );
 });
 
+test("a key that is held down chooses one value, and decides one question", async (t) => {
+  const visitor = await reviewer(t, "Rae");
+  const { keyboard } = visitor.page;
+  await visitor.open(await disputes("Inlet", 3));
+  for (const key of ["2", "Enter"]) {
+    for (let stroke = 0; stroke < 3; stroke++) {
+      await keyboard.down(key);
+      await press(visitor);
+    }
+    await keyboard.up(key);
+  }
+  assert.deepEqual(
+    (await history("Inlet")).map(({ reason }) => reason),
+    ["Reviewed in the console"],
+  );
+});
+
 test("the ticks of a table are kept from page to page", async (t) => {
   await Promise.all(Array.from({ length: 52 }, (_, i) => site.state(`Pond ${10 + i}`, 3)));
   const visitor = await reviewer(t, "Tess Ticker");

@@ -1,13 +1,12 @@
 // Doubtful matches, wrong matches and recurring values in Chromium.
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { after, test } from "node:test";
 import { launchChromium } from "../support/chromium.js";
 import { Cluster } from "../support/cluster.js";
 import { program } from "../support/paths.js";
 import { run, temporaryFolder } from "../support/system.js";
 import { address, Site } from "./site.js";
+import { loadTowns } from "./towns.js";
 import type { Visitor } from "./visitor.js";
 
 const browser = await launchChromium();
@@ -21,23 +20,9 @@ async function press({ page }: Visitor, key: string): Promise<void> {
   await page.locator("#queue:not([aria-busy=true])").waitFor({ state: "attached" });
 }
 
-/** Loads two lists of towns. Alderminster is matched, and the survey has two towns that fit Newport. */
-async function loadTowns(folder: string, lastInSurvey = "Dunstable"): Promise<void> {
-  const mapping = { subject_column: "id", value_columns: ["name", "height"] };
-  const sources = { atlas: { file: "atlas.csv", mapping }, survey: { file: "survey.csv", mapping } };
-  writeFileSync(join(folder, "job.yaml"), JSON.stringify({ sources, match: { by: ["name"] } }));
-  writeFileSync(join(folder, "atlas.csv"), "id,name,height\n1,Alderminster,120\n2,Newport,10\n3,Dunstable,150\n");
-  writeFileSync(
-    join(folder, "survey.csv"),
-    `id,name,height\n1,Alderminster,95\n2,<b>Newport</b>,12\n3,<b>Newport</b>,14\n4,${lastInSurvey},7\n`,
-  );
-  const env = { STEMEDB_KEYRING: join(folder, "keyring"), STEMEDB_URL: cluster.url, STEMEDB_API_KEY: cluster.apiKey };
-  await run(program("stemectl"), ["load", "job.yaml"], { cwd: folder, env });
-}
-
 test("doubtful pairs are answered by keyboard, and a wrong match is parted from its row", async (t) => {
   const folder = temporaryFolder();
-  await loadTowns(folder);
+  await loadTowns(cluster, folder);
   const visitor = await site.visitor(t, { access: { role: "reviewer", name: "Rae" } });
   await visitor.open("/");
   await visitor.follow("Check for doubtful matches");
@@ -65,7 +50,7 @@ test("doubtful pairs are answered by keyboard, and a wrong match is parted from 
   assert.equal(await visitor.count(".records button"), 0);
 
   // The answer is about Quakers Yard, so an undo that gives its id back to Dunstable withdraws it.
-  await loadTowns(folder, "Quakers Yard");
+  await loadTowns(cluster, folder, "Quakers Yard");
   const env = { STEMEDB_URL: cluster.url, STEMEDB_API_KEY: cluster.apiKey };
   await run(program("stemectl"), ["pairs", "different", "atlas:3", "survey:4"], { env });
   const admin = await site.visitor(t, { javaScriptEnabled: false });

@@ -84,6 +84,20 @@ export const keys: Scenarios = {
     );
   },
 
+  async "a value takes the type of its question, and loses no digits"(t, site) {
+    const question = { subject: "Ferry", predicate: "fare" };
+    await site.state(question.subject, 12.5, question);
+    const visitor = await site.visitor(t);
+    await visitor.makeKey();
+    await visitor.open(address("state", question));
+    await visitor.fill({ value: "9007199254740993", type: "Number", source: "Ticket" });
+    await visitor.click("Sign and state");
+    await visitor.sees("output.problem", "would lose digits");
+    await visitor.fill({ value: "12.50", type: "auto" });
+    await visitor.follow("Sign and state");
+    assert.equal((await site.db.answer(question)).verdict, "confirmed");
+  },
+
   async "going back to a value within a second takes effect"(t, site) {
     const visitor = await site.visitor(t);
     await visitor.makeKey();
