@@ -21,7 +21,7 @@
 //   - Nothing is sent before the whole input has been read without ambiguity.
 //   - Importing a file again adds nothing. For that, its claims get the spellings that are in use, and the class
 //     and confidence that their source had before (adopt.go). In a plain import, amounts keep their spelling too (adopt_amounts.go).
-//   - The node refuses the cells that another signing key keeps, and the rest is stored (other_signer.go).
+//   - The node refuses the cells that another signing key keeps, and the rest is stored (other_signer.go, kept_by_others.go).
 //   - The lists of a plain import are complete, so a shorter one drops a value, and an empty one all (adopt_lists.go).
 //   - An edition that lacks a source which its last file had retracts that source or keeps it, as it is told, or stops (absent_sources.go).
 //   - A transaction is published only if the editions that it was compared with are still the current ones.

@@ -52,12 +52,11 @@ func (k *Remote) Forbidden(ctx context.Context, plan *mapping.Plan, o Options) (
 }
 
 func findForbidden(ctx context.Context, plan *mapping.Plan, keys signers, rights *v1.KeyRights, o Options) (forbidden int, first []mapping.Refusal, _ error) {
-	limits := limitsOf(rights)
-	if rights == nil || limits == nil && rights.SubjectPrefix == "" {
+	if rights == nil || limitsOf(rights) == nil && rights.SubjectPrefix == "" {
 		return 0, nil, nil
 	}
 
-	check := &claimCheck{prefix: rights.SubjectPrefix, limits: limits, cluster: basis.ClusterLookup{Node: o.Node}}
+	check := newClaimCheck(o.Node, rights)
 	adapted := &adopter{plan: plan, options: o, keys: keys, earlier: o.Node}
 	err := adapted.each(ctx, nil, func(row *mapping.MappedRow) {
 		row.Refusals = nil // the plan has those
@@ -85,6 +84,10 @@ type claimCheck struct {
 	cluster basis.ClusterLookup
 	// failed is why a schema could not be read.
 	failed error
+}
+
+func newClaimCheck(node *client.Client, rights *v1.KeyRights) *claimCheck {
+	return &claimCheck{prefix: rights.SubjectPrefix, limits: limitsOf(rights), cluster: basis.ClusterLookup{Node: node}}
 }
 
 // claim returns the refusal of a claim, or nil.

@@ -49,6 +49,9 @@ type column struct {
 	amounts int
 	// integers are its whole numbers, in the order of the rows.
 	integers []int64
+	// padded counts those with a leading zero, and unpadded the others that the file does not give as strings.
+	padded, unpadded int
+
 	examples []string
 	times    timeCells
 	// narrowest and widest are the lengths of its cells.
@@ -114,6 +117,11 @@ func (c *column) add(cell table.Cell, seed maphash.Seed) {
 		c.unusable++
 	case err == nil:
 		c.integers = append(c.integers, n)
+		if len(text) > 1 && text[0] == '0' {
+			c.padded++
+		} else if cell.Kind != table.StringCell {
+			c.unpadded++
+		}
 	case cell.List || len(text) > assertion.MaxNameBytes || quantity.MatchString(text) || measure.IsMissing(text, measure.AmongTyped|measure.InTypedColumns):
 		c.quantities++
 	}

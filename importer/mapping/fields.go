@@ -262,3 +262,16 @@ func (f *compiledField) joined(parts []table.Cell) table.Cell {
 	}
 	return table.Cell{Text: strings.Join(texts, *f.With), Kind: table.StringCell}
 }
+
+// JoinSubject adds further columns to the subject, through a computed one. Empty names are passed over.
+func (m *Mapping) JoinSubject(more []string) {
+	parts := slices.DeleteFunc(append([]string{m.SubjectColumn}, more...), func(name string) bool { return name == "" })
+	if m.SubjectColumn == "" || len(parts) == 1 {
+		return
+	}
+
+	joined := strings.Join(parts, " and ")
+	fields := map[string]Field{joined: {Join: parts, With: new(" + ")}}
+	maps.Copy(fields, m.Fields)
+	m.SubjectColumn, m.Fields = joined, fields
+}

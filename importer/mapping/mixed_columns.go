@@ -36,16 +36,6 @@ func (c *valueColumn) count(u *Unsigned) {
 	c.samples = append(c.samples, sample)
 }
 
-// CodeColumns names the columns that get both numbers and, because of a leading zero, texts. Postcodes do.
-func (p *Plan) CodeColumns() (names []string) {
-	for _, c := range p.columns.inOrder {
-		if c.MixedByLeadingZeros() {
-			names = append(names, c.Name)
-		}
-	}
-	return names
-}
-
 // KeepTexts reads the numbers and booleans of a mixed or retyped column as texts if storedAsTexts says, for a few of
 // its cells, that they were imported as texts before. It returns the names of those columns.
 func (p *Plan) KeepTexts(ctx context.Context, storedAsTexts func(context.Context, []Sample) (bool, error)) (columns []string, _ error) {

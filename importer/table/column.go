@@ -94,11 +94,6 @@ func (d *Description) takesLiterally(mark string) bool {
 // Mixed reports whether Auto has found numbers or booleans in a column of the type Text.
 func (c *Column) Mixed() bool { return c.mixed }
 
-// MixedByLeadingZeros reports whether the column is Mixed, and has a cell such as 007.
-func (c *Column) MixedByLeadingZeros() bool {
-	return c.mixed && strings.HasPrefix(c.seen.under(c.DecimalMark).prefixed.text, "0")
-}
-
 // MarkIsCertain reports whether the decimal mark was given, or is shown by one of the column's own cells.
 func (c *Column) MarkIsCertain() bool {
 	return c.markGiven || c.seen.inAll().shows(c.DecimalMark)

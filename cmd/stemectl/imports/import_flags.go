@@ -185,13 +185,7 @@ func (f *importFlags) resolveMapping(ctx context.Context, given givenFlags) (map
 
 // withColumnFlags adds the prefix and the further parts of the subject and the options for columns to a mapping.
 func (f *importFlags) withColumnFlags(m mapping.Mapping) mapping.Mapping {
-	parts := slices.DeleteFunc(append([]string{m.SubjectColumn}, f.subjectParts...), func(name string) bool { return name == "" })
-	if len(parts) > 1 && m.SubjectColumn != "" {
-		joined := strings.Join(parts, " and ")
-		fields := map[string]mapping.Field{joined: {Join: parts, With: new(" + ")}}
-		maps.Copy(fields, m.Fields)
-		m.SubjectColumn, m.Fields = joined, fields
-	}
+	m.JoinSubject(f.subjectParts)
 	m = m.WithSubjectPrefix(f.subjectPrefix)
 	m.Skip, m.Keep = mapping.AddConditions(m.Skip, conditions(f.skip)...), mapping.AddConditions(m.Keep, conditions(f.keep)...)
 

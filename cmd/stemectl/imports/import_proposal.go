@@ -206,14 +206,19 @@ func (f *importFlags) propose(a *shell.App, cmd *cobra.Command, file *table.File
 	}
 	values := slices.DeleteFunc(free, func(name string) bool { return slices.Contains(taken, name) })
 
-	if len(m.ValueColumns) > 0 || m.ObjectColumn != "" { // the user has chosen them
-		return nil, f.proposeValues(flags, values)
+	chosen := len(m.ValueColumns) > 0 || m.ObjectColumn != ""
+	if err := f.proposeValues(flags, values); err != nil {
+		return nil, err
 	}
+	if err := f.proposeTypes(ctx, a, flags, survey); err != nil || chosen {
+		return nil, err
+	}
+
 	leftOut = append(leftOut, slices.DeleteFunc(survey.WithValues(p.Skipped), isAddedColumn)...)
 	if key := t.UnlistedKey(); key != "" {
 		cmd.PrintErrf("warning: the records have too many different keys, so the guess leaves out %s and those that appear after it; name them with --value-columns\n", table.Quote(key))
 	}
-	return leftOut, f.proposeValues(flags, values)
+	return leftOut, nil
 }
 
 // isAddedColumn reports whether a column comes from the importer, and holds none of the user's data.
@@ -252,7 +257,7 @@ func (f *importFlags) openForProposal(cmd *cobra.Command, file *table.File) (*ta
 	return t.WithInnerFields(cmd.Context())
 }
 
-// proposeValues makes claims of the columns that have no other use, and detects their types.
+// proposeValues makes claims of the columns that have no other use.
 func (f *importFlags) proposeValues(flags *pflag.FlagSet, columns []string) error {
 	if m := &f.mapping; len(m.ValueColumns) == 0 && m.ObjectColumn == "" {
 		switch oneClaim := m.PredicateColumn != "" || m.Predicate != ""; {
@@ -266,10 +271,30 @@ func (f *importFlags) proposeValues(flags *pflag.FlagSet, columns []string) erro
 			m.ValueColumns, flags.Lookup("value-columns").Changed = columns, true
 		}
 	}
-	if !f.hasTypeForAll() {
-		return flags.Set("object-type", "auto")
-	}
 	return nil
+}
+
+// proposeTypes has the types of the values detected, except in columns of codes and where the user has given one.
+func (f *importFlags) proposeTypes(ctx context.Context, a *shell.App, flags *pflag.FlagSet, survey *advice.Survey) error {
+	if f.hasTypeForAll() {
+		return nil
+	}
+
+	untyped := slices.DeleteFunc(slices.Clone(f.mapping.ValueColumns), func(name string) bool {
+		return slices.ContainsFunc(f.objectTypes, func(given string) bool {
+			return table.SameName(given[:strings.LastIndexByte(given, '=')], name)
+		})
+	})
+	var node *client.Client
+	if a.HasDatabase() {
+		node, _ = a.Client() // without one, the proposal is merely less certain
+	}
+
+	err := flags.Set("object-type", "auto")
+	for _, name := range survey.CodeColumns(ctx, untyped, node, client.Query{}) {
+		err = cmp.Or(err, flags.Set("object-type", name+"=text"))
+	}
+	return err
 }
 
 // storedSubjects returns a test for the names that have claims, or nil if there is no database to ask.
