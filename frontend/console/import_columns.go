@@ -4,35 +4,12 @@ import (
 	"fmt"
 	"slices"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/importer/mapping"
 	"github.com/stemedb/stemedb/importer/table"
 )
 
 // This file fits the columns of an upload to the predicates that are stored.
-
-// proposeCodes gives the type text to the columns in which a leading zero shows that the numbers are codes, such as
-// postcodes. A predicate that has numbers already keeps getting them, so that its sources can agree.
-// It reports whether it has changed the form.
-func (v *visit) proposeCodes(form *importForm, plan *mapping.Plan) (changed bool) {
-	const sampledClaims = 50
-	for _, name := range first(maxImportColumns, plan.CodeColumns()) {
-		at := slices.IndexFunc(form.Columns, func(column string) bool { return table.SameName(column, name) })
-		if at < 0 || form.IsChosen("type:"+form.Columns[at]) {
-			continue
-		}
-
-		stored, err := v.api.Query(v.ctx, client.Query{Subject: v.scope(), Predicate: name, Limit: sampledClaims, Consistency: v.consistency()})
-		if err == nil && slices.ContainsFunc(stored.Assertions, func(a v1.Assertion) bool { return isNumber(a.Object) }) {
-			continue
-		}
-
-		form.propose("type:"+form.Columns[at], "text")
-		changed = true
-	}
-	return changed
-}
 
 // offerSpellings finds the predicates of a file that are in use under another spelling. It offers that spelling for a
 // column, and names it for a predicate that stands in a cell.

@@ -2,8 +2,6 @@ package console
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -16,7 +14,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/importer/advice"
 	"github.com/stemedb/stemedb/importer/compare"
 	"github.com/stemedb/stemedb/importer/mapping"
@@ -44,11 +41,52 @@ type importForm struct {
 
 // columnRoles are the fields that pick a column, with what is proposed for them.
 func columnRoles(p advice.Proposal) map[string]string {
-	return map[string]string{
-		"subject_column": p.Subject, "subject_part": p.SubjectPart, "predicate_column": p.Predicate,
+	roles := map[string]string{
+		"subject_column": p.Subject, "predicate_column": p.Predicate,
 		"source_column": p.Source, "source_class_column": p.SourceClass, "confidence_column": p.Confidence,
 		"timestamp_column": p.Timestamp, "valid_from_column": p.ValidFrom, "valid_until_column": p.ValidUntil,
 	}
+
+	parts := slices.Concat([]string{p.SubjectPart}, p.MoreParts, make([]string, maxSubjectParts))
+	for i := range maxSubjectParts {
+		roles[partField(i)] = parts[i]
+	}
+	return roles
+}
+
+// maxSubjectParts bounds the further columns of a subject. A grid of more has more rows than an upload may.
+const maxSubjectParts = 20
+
+// partField names the control for one of those, counted from 0.
+func partField(i int) string {
+	if i == 0 {
+		return "subject_part"
+	}
+	return fmt.Sprint("subject_part_", i+2)
+}
+
+// subjectParts returns the values of those controls, up to the last that has one.
+func (f *importForm) subjectParts() (parts []string) {
+	filled := 0
+	for i := range maxSubjectParts {
+		parts = append(parts, f.Get(partField(i)))
+		if parts[i] != "" {
+			filled = i + 1
+		}
+	}
+	return parts[:filled]
+}
+
+// PartControls are those for the further columns of the subject, and one to add another.
+func (f *importForm) PartControls() (controls []importField) {
+	for i := range min(len(f.subjectParts())+1, maxSubjectParts) {
+		label := "Second part of the subject"
+		if i > 0 {
+			label = fmt.Sprintf("Part %d of the subject", i+2)
+		}
+		controls = append(controls, f.Select(partField(i), label, "none", f.Columns))
+	}
+	return controls
 }
 
 // What the computed columns of an upload may cost.
@@ -188,53 +226,6 @@ var fraction = regexp.MustCompile(`^-?\d+\.\d+$`)
 // LacksHeader reports whether the names of the columns look like a row of values.
 func (f *importForm) LacksHeader() bool { return slices.ContainsFunc(f.Columns, fraction.MatchString) }
 
-// adopt takes the names in a table's header. It also proposes a mapping; stored is as in advice.Survey.Propose.
-func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(string) bool) error {
-	names, taken := make([]string, len(t.Columns)), map[string]bool{"": true}
-	for i, name := range t.Columns {
-		name = formName(name)
-		if len(name) > assertion.MaxNameBytes {
-			return fmt.Errorf("a name in the header has more than %d bytes: check the separator and the header row", assertion.MaxNameBytes)
-		}
-		if !taken[name] && !t.IsSplit(i) {
-			names[i], taken[name], f.Columns = name, true, append(f.Columns, name)
-		}
-	}
-	if len(f.Columns) == 0 {
-		return errors.New("the table is empty")
-	}
-
-	var guess importGuess
-	header := digest(f.Columns...)
-	isNew := json.Unmarshal([]byte(f.Get(guessField)), &guess) != nil || guess.Header != header
-	if f.proposes && isNew || len(f.Columns) > maxImportColumns {
-		survey, err := advice.NewSurvey(ctx, t, names)
-		if err != nil {
-			f.Columns = nil
-			return err
-		}
-
-		f.Columns, f.Unlisted = survey.Fullest(maxImportColumns), max(len(f.Columns)-maxImportColumns, 0)
-		if f.proposes && isNew {
-			guess = importGuess{header, survey.Propose(f.Columns, stored)}
-			kept, _ := json.Marshal(guess) // it has only texts
-			f.Set(guessField, string(kept))
-		}
-	}
-
-	if f.Get("source") != "" { // the file is of that source, whatever its columns are called
-		guess.Source = ""
-	}
-	f.take(guess.Proposal)
-	return nil
-}
-
-// importGuess is what was proposed for a header. It stays while that does, since the visitor may have agreed with it.
-type importGuess struct {
-	Header string
-	advice.Proposal
-}
-
 // formName is the name of a column in the form. Browsers rewrite line breaks in the names of fields.
 func formName(column string) string {
 	return strings.Join(strings.Fields(table.CleanName(column)), " ")
@@ -321,10 +312,7 @@ func (f *importForm) mapping() (mapping.Mapping, error) {
 	m.Guessed = true // the controls begin as a guess, and need not be touched
 	recipe.applyTo(&m)
 	maps.Copy(m.Fields, recipe.Fields)
-	if part := f.Get("subject_part"); part != "" && m.SubjectColumn != "" {
-		joined := m.SubjectColumn + " and " + part
-		m.SubjectColumn, m.Fields[joined] = joined, mapping.Field{Join: []string{m.SubjectColumn, part}, With: new(" + ")}
-	}
+	m.JoinSubject(f.subjectParts())
 	for _, column := range f.ValueColumns() {
 		if kind := cmp.Or(f.Get("type:"+column), "auto"); kind != skipColumn {
 			m.ValueColumns = append(m.ValueColumns, column)

@@ -44,6 +44,18 @@ func (v *visit) checkRights(view *importView, keys *importer.Remote) error {
 	return nil
 }
 
+// checkSigners counts the claims of a plain import that another signing key is in the way of.
+func (v *visit) checkSigners(view *importView, keys *importer.Remote) (err error) {
+	const mostSources = 50
+	sources := first(mostSources, view.Overlap.Sources)
+	view.Kept, err = keys.KeptByOthers(v.ctx, view.Plan, v.importOptions(view.Form), sources, maxComparedClaims)
+	if view.Kept > 0 {
+		view.Losses = append(view.Losses, count(view.Kept, "claim")+" would be refused, because another signing key keeps those values of the source; "+
+			"import the file as another source, or use the browser or the keyring that has that key")
+	}
+	return err
+}
+
 // findReplaced compares a file that is no edition as if it were one, to learn which stored values it would replace.
 func (v *visit) findReplaced(view *importView, keys *importer.Remote) error {
 	in := *view.input
@@ -57,7 +69,7 @@ func (v *visit) findReplaced(view *importView, keys *importer.Remote) error {
 		summary, _ = keys.Preview(v.ctx, plan, options)
 	}
 	if summary.Edition == nil {
-		view.Losses = append(view.Losses, "wherever the file differs from what its sources have stated, it replaces that; the two could not be compared")
+		view.Losses = append(view.Losses, "wherever the file differs from what your signing keys have stated for its sources, it replaces that; the two could not be compared")
 		return v.ctx.Err()
 	}
 
@@ -71,7 +83,7 @@ func (v *visit) findReplaced(view *importView, keys *importer.Remote) error {
 }
 
 // Writable counts the claims that the import would store.
-func (view importView) Writable() int { return view.Plan.Claims - view.Forbidden }
+func (view importView) Writable() int { return view.Plan.Claims - view.Forbidden - view.Kept }
 
 // CanStart reports whether signing would import anything.
 func (view importView) CanStart() bool {

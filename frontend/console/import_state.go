@@ -65,7 +65,9 @@ func readImportForm(posted url.Values, content string, isPreview bool) (*importF
 	} else {
 		maps.Copy(f.Values, changed)
 	}
-	if f.before.Has(contentField) && f.before.Get(contentField) != content {
+	otherFile := f.before.Has(contentField) && f.before.Get(contentField) != content
+	otherSource := previewed && (changed.Has("source") || changed.Has("source_column"))
+	if otherFile || otherSource {
 		f.forgetConsents()
 	}
 	f.Set(contentField, content)
@@ -94,7 +96,7 @@ func filledValues(sent []string) (values []string) {
 	return values
 }
 
-// forgetConsents is for another file. A consent is given to the changes that one file would make.
+// forgetConsents is for another file or source. A consent is given to the changes that one file would make to its sources.
 func (f *importForm) forgetConsents() {
 	names := []string{"take_over"}
 	for c := range consentLabels {

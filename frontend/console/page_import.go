@@ -53,9 +53,10 @@ type importView struct {
 	Edition  *importer.EditionReport
 	Obstacle string
 	Notes    []string
-	// Losses say what would be left out or replaced. Forbidden counts the claims that the API key may not write.
-	Losses    []string
-	Forbidden int
+	// Losses say what would be left out or replaced.
+	Losses []string
+	// Forbidden counts the claims that the API key may not write, and Kept the others that the node would refuse for their signer.
+	Forbidden, Kept int
 
 	input *mapping.Input
 }
@@ -179,13 +180,6 @@ func (v *visit) planImport(in *mapping.Input, form *importForm) (*mapping.Plan, 
 	}
 
 	plan, err := in.Plan(v.ctx, chosen, "")
-	if err == nil && form.proposes && !form.ReadsAsBefore() && v.proposeCodes(form, plan) {
-		chosen, err = form.mapping()
-		if err != nil {
-			return nil, err
-		}
-		plan, err = in.Plan(v.ctx, chosen, "")
-	}
 	if err == nil && (plan.Claims > maxImportClaims || plan.Bytes > maxClaimBytes) {
 		return nil, fmt.Errorf("the table gives %s of about %d MiB, but this page takes %s and %d MiB: skip columns, or use stemectl import",
 			count(plan.Claims, "claim"), plan.Bytes>>20, count(maxImportClaims, "claim"), maxClaimBytes>>20)
@@ -264,7 +258,7 @@ func (v *visit) openUpload(file *table.File, form *importForm) (*table.Table, er
 	if err != nil {
 		return nil, err
 	}
-	return t, form.adopt(v.ctx, t, v.isSubject)
+	return t, v.adoptColumns(form, t)
 }
 
 // isSubject reports whether there are claims on a name, as far as the visitor may know.
@@ -326,7 +320,10 @@ func (v *visit) advise(view *importView) error {
 		return v.compareEdition(view, keys)
 	}
 
-	if view.Earlier == nil {
+	if err := v.checkSigners(view, keys); err != nil {
+		return err
+	}
+	if view.Earlier == nil || view.Writable() == 0 {
 		return nil
 	}
 	return v.findReplaced(view, keys)

@@ -184,6 +184,7 @@ func TestAConsentIsGivenToOneFile(t *testing.T) {
 	p := s.signIn(rootKey).chooseFile("id,v\na,1\n", "next_of", "list", "keys", keys).toggle("Allow removals")
 	p.set("timestamp", "2025-06-01").keeps("allow_removals", "on").shows("Sign and import")
 	p.chooseAgain("id,v\nb,2\n").keeps("allow_removals", "", "timestamp", "2025-06-01").lacks("Sign and import")
+	p.toggle("Allow removals").set("source", "another").set("source", "list").keeps("allow_removals", "")
 }
 
 func TestThePreviewOffersTheSpellingOfAPredicateThatIsInUse(t *testing.T) {
@@ -214,4 +215,35 @@ func TestCodesWithALeadingZeroAreProposedAsTexts(t *testing.T) {
 	p := s.signIn(rootKey).chooseFile("town,postcode,shelf,change\nDresden,01067,007,+2\nBerlin,10115,12,-3\n").set("source", "post")
 	p.keeps("type:postcode", "text", "type:shelf", "", "type:change", "").shows("postcode: 2 texts")
 	p.set("type:postcode", "").keeps("type:postcode", "").shows("postcode: 1 number, 1 text")
+}
+
+func TestTheFormGuessesWithWhatWasGivenForAllRows(t *testing.T) {
+	t.Parallel()
+	b := start(t, 1).signIn(rootKey)
+
+	p := b.chooseFile("year,source,output\n2001-01-01,Coal,35361\n2002-01-01,Coal,35991\n2001-01-01,Wind,1437\n2002-01-01,Wind,1963\n")
+	p.set("source_column", "").set("source", "grid").keeps("subject_column", "source", "timestamp_column", "year").wouldSign(4)
+	p.set("timestamp_column", "").set("timestamp", "2020-01-01").wouldSign(4).shows("Coal + 2001-01-01")
+
+	p = b.chooseFile("year,age,sex,people\n1850,0,1,1483\n1850,0,2,1450\n1850,5,1,1411\n1850,5,2,1359\n" +
+		"1860,0,1,2120\n1860,0,2,2092\n1860,5,1,1707\n1860,5,2,1778\n")
+	p.set("source", "census").keeps("subject_column", "year", "subject_part", "age", "subject_part_3", "sex", "subject_part_4", "")
+	p.wouldSign(8).shows("1860 + 5 + 1")
+	p.set("subject_part", "").keeps("subject_part_3", "sex").lacks("Sign and import")
+}
+
+func TestTheButtonLeavesOutTheCellsThatAnotherKeyKeeps(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	b := s.signIn(rootKey)
+	keys := importFile(t, s, "id,v\na,1\nb,2\n", mapping.Mapping{Source: "list", SubjectColumn: "id", ValueColumns: []string{"v"}}, importer.Options{})
+	s.state("ada", draft("c", "v", assertion.Number(7), "list")) // a plain claim stops nobody
+	plain := func(file string, constant ...string) *importPage {
+		return b.chooseFile(file, constant...).set("source", "list").toggle("Replace the previous edition")
+	}
+
+	const file = "id,v\na,5\nb,6\nc,4\n"
+	plain(file).shows("Sign and import 1 claim").in("losses").shows("2 claims would be refused")
+	plain("id,v\na,5\nb,6\n").shows("Nothing of this file can be imported").lacks("Sign and import")
+	plain(file, "keys", keys).shows("Sign and import 3 claims").lacks("would be refused")
 }
