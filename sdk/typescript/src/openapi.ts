@@ -2873,7 +2873,7 @@ export interface components {
             consistency: string;
             /** @description The console has made the read for itself, as to fill a chooser, and has not shown its claims. */
             console_scan?: boolean;
-            /** @description A condition or a column passed through a reference, or that the response listed those to a subject. The read may then have reached any subject that its API key can see. */
+            /** @description A condition or a column passed through a reference, or the response listed those to a subject. The read may then have reached any subject that its API key can see. */
             followed_references?: boolean;
             /** @description Present if the record stands for no read, but for a time from which reads may be missing. */
             gap?: components["schemas"]["AuditGap"];
@@ -2885,7 +2885,7 @@ export interface components {
             key_id?: string;
             /** @description The present name of that key. */
             key_name?: string;
-            /** @description The read may have shown the subject that was searched for, but that its record cannot tell, as for a table, a list of decisions or the answer on a broader subject. */
+            /** @description The read may have shown the subject that was searched for, but its record cannot tell, as for a table, a list of decisions or the answer on a broader subject. */
             may_cover?: boolean;
             node: string;
             /** @description The path of the request. An erasure may replace it with the pattern of its route. */
