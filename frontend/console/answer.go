@@ -44,8 +44,8 @@ func listedValue(x v1.AnswerValue) string {
 	return withoutEscapes(series.Statement(clip(width, x.Text), x.Denied))
 }
 
-// quotedValue is a value in the quotes of package series.
-var quotedValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+// quotedValue is a user's text in the quotes of strconv.Quote, as answers and the importer's messages have it.
+var quotedValue = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"`)
 
 // withoutEscapes puts the quoted values of a text in curly quotes, if one of them has a quote of its own. The API's
 // texts escape that with a backslash, and cannot change because receipts sign them.

@@ -29,7 +29,6 @@ var browserTerms = strings.NewReplacer(
 	"in this keyring", "in this browser",
 	"use the keyring of", "use the browser or the keyring of",
 	", or put that key into STEMEDB_SIGNING_KEY", "",
-	` or "keep_absent_sources: true" in the mapping`, "",
 	"run the command again", "import the file again",
 	"or unset them", "or retract them",
 	"--short-years", "short_years under “"+recipeLabel+"”",
@@ -37,16 +36,30 @@ var browserTerms = strings.NewReplacer(
 	"--normalize", "normalize under “"+recipeLabel+"”, for a computed column",
 )
 
-var flagPattern = regexp.MustCompile(`\B--[a-z-]+`)
+var (
+	flagPattern = regexp.MustCompile(`\B--[a-z-]+`)
+	// messagePart is a quoted text, or the words between two of them.
+	messagePart = regexp.MustCompile(quotedValue.String() + `|[^"]+`)
+)
 
-// Worded names the form's controls where a message of the importer names flags.
+// Worded names the form's controls where a message of the importer names flags. What it quotes is from the file, and stays.
 func (*importForm) Worded(message string) string {
-	return flagPattern.ReplaceAllStringFunc(browserTerms.Replace(message), func(flag string) string {
-		if label, ok := controlsByFlag[flag]; ok {
-			return "“" + label + "”"
+	message = strings.ReplaceAll(message, ` or "keep_absent_sources: true" in the mapping`, "")
+
+	return messagePart.ReplaceAllStringFunc(message, func(part string) string {
+		if strings.HasPrefix(part, `"`) {
+			return part
 		}
-		return flag
+		return flagPattern.ReplaceAllStringFunc(browserTerms.Replace(part), controlFor)
 	})
+}
+
+// controlFor is the quoted label of a flag's control, or the flag if the form has none.
+func controlFor(flag string) string {
+	if label, ok := controlsByFlag[flag]; ok {
+		return "“" + label + "”"
+	}
+	return flag
 }
 
 // obstacle is the reason in the error of an import that has not begun.
