@@ -233,7 +233,7 @@ func joinTypedName(v *visit, subject, typed string) error {
 
 	query := v.about(question{Subject: other.Subject}, 1)
 	query.NoAliases = true
-	own, err := v.api.Query(v.ctx, query)
+	own, err := v.api.Query(v.scanning(), query)
 	if err != nil {
 		return err
 	}

@@ -216,7 +216,7 @@ func (v *visit) nameClaim(row *actRow) {
 		return
 	}
 
-	claim, err := v.api.Get(v.ctx, hash, v.consistency())
+	claim, err := v.api.Get(v.scanning(), hash, v.consistency())
 	if err != nil || v.isInternal(&claim.Assertion) {
 		return
 	}
