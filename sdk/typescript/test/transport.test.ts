@@ -40,6 +40,18 @@ async function scripted(t: TestContext, ...replies: Reply[]) {
 const key = await Key.generate();
 const claim = await signClaim(key, { subject: "s", predicate: "p", value: 1, source: "survey" });
 
+test("a parameter that is no text is refused, and a list is sent item by item", async (t) => {
+  const { url, requests } = await scripted(t, ok);
+  const client = new Client(url);
+  for (const where of [new Set(["a=1"]), { status: "waived" }, [["a=1", "b=2"]], ["a=1", undefined]]) {
+    await assert.rejects(client.find({ where } as never), { name: "ValidationError", field: "where" });
+  }
+  assert.equal(requests.length, 0);
+
+  await client.find({ where: ["a=1", "b=2"] });
+  assert.equal(requests[0]?.url, "/v1/find?where=a%3D1&where=b%3D2");
+});
+
 const transient: Record<string, Reply> = {
   "drops the connection": drop,
   "is cut off or far behind": behind,

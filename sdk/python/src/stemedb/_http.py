@@ -3,10 +3,10 @@
 import json
 import numbers
 import sys
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any
+from typing import Any, TypeGuard, cast
 from urllib.parse import quote, urlencode, urlsplit
 
 import httpx2
@@ -22,6 +22,10 @@ DATABASE_HEADER = "X-Stemedb-Database"
 MAX_ANSWER_BYTES = 256 << 20
 
 _TIMES = frozenset({"as_of", "known_at", "since", "until", "from", "to"})
+# A node splits other parameters at their commas, or refuses those. Here a comma is part of a name.
+_NAMES = frozenset(
+    {"after", "by", "contains", "predicate", "prefix", "q", "scope", "sort", "source", "subject"}
+)
 _BY_LOG_INDEX = ("/v1/export", "/v1/log/")  # their since, from and to are no times
 
 
@@ -117,6 +121,21 @@ def segment(name: str) -> str:
     return quote(name, safe="").replace(".", "%2E")
 
 
+def listed(name: str, arguments: Iterable[object], options: Mapping[str, object]) -> list[object]:
+    """The items of a parameter that a method takes as *arguments, of which each may be a list.
+
+    It adds the keyword argument of that name, which it takes out of the method's own `options`.
+    """
+    by_keyword = cast(dict[str, object], options).pop(name, None)
+    given = arguments if by_keyword is None else [*arguments, by_keyword]
+    return [item for each in given for item in (each if _is_list(each) else [each])]
+
+
+def _is_list(value: object) -> TypeGuard[Collection[object]]:
+    """A dictionary is none, since its values would be lost."""
+    return isinstance(value, Collection) and not isinstance(value, str | bytes | Mapping)
+
+
 def _query_string(path: str, parameters: Mapping[str, object]) -> str:
     pairs: list[tuple[str, str]] = []
     for name, value in parameters.items():
@@ -124,7 +143,7 @@ def _query_string(path: str, parameters: Mapping[str, object]) -> str:
             continue
         if name in _TIMES and not path.startswith(_BY_LOG_INDEX):
             texts = [_time_text(name, value)]
-        elif isinstance(value, Collection) and not isinstance(value, str | bytes):
+        elif _is_list(value) and name not in _NAMES:
             texts = [_parameter_text(name, item) for item in value]
         else:
             texts = [_parameter_text(name, value)]
@@ -151,6 +170,10 @@ def _parameter_text(name: str, value: object) -> str:
             return encoded.decode()
         case Iterator():  # a retry would find it used up
             raise TypeError(f"{name} cannot be an iterator; give a list")
+        case str() | numbers.Number():
+            pass
+        case other if isinstance(other, Collection) or type(other).__str__ is object.__str__:
+            raise TypeError(f"{name} takes a text, not {type(other).__name__}")
     return _scalars.printed(value)
 
 

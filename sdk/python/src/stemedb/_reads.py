@@ -16,7 +16,7 @@ import httpx2
 
 from . import _normalize, _watch, types
 from ._cluster import Cluster
-from ._http import Call, encode_json, read_json, segment
+from ._http import Call, encode_json, listed, read_json, segment
 from ._io import Reply
 from ._pages import PAGE_SIZE, ListPage, read_pages
 from ._source_report import read_source_report
@@ -191,7 +191,7 @@ class Reads:
 
     async def find(
         self,
-        *where: str,
+        *where: str | Sequence[str],
         subject: str | None = None,
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
@@ -208,13 +208,14 @@ class Reads:
         With `strict=False`, a likely typing error in a predicate gives only a note.
         `after` is the `next_after` of the previous page.
         """
-        query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}
+        conditions = listed("where", where, options)
+        query = {"where": conditions, "subject": subject, "sort": sort, "show": show, "lens": lens}
         more = {"strict": strict, "after": after}
         return await self._get(types.FindResponse, "/v1/find", options, **query, **more)
 
     async def find_pages(
         self,
-        *where: str,
+        *where: str | Sequence[str],
         subject: str | None = None,
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
@@ -227,7 +228,8 @@ class Reads:
 
         A page that says `truncated` may lack matches.
         """
-        query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}
+        conditions = listed("where", where, options)
+        query = {"where": conditions, "subject": subject, "sort": sort, "show": show, "lens": lens}
 
         async def read(at: dict[str, Any]) -> ListPage[types.FindResponse, types.FindMatch]:
             parameters = {**query, "strict": strict, **options, **at}
@@ -244,18 +246,19 @@ class Reads:
     async def follow(
         self,
         subject: str,
-        *path: str,
+        *path: str | Sequence[str],
         scope: str | None = None,
         lens: str | None = None,
         **options: Unpack[Read],
     ) -> types.FollowResponse:
         """Return the chains of answers along a path of predicates. A leading ^ goes backwards."""
-        query = {"subject": subject, "path": path, "scope": scope, "lens": lens}
+        steps = listed("path", path, options)
+        query = {"subject": subject, "path": steps, "scope": scope, "lens": lens}
         return await self._get(types.FollowResponse, "/v1/follow", options, **query)
 
     async def table(
         self,
-        *where: str,
+        *where: str | Sequence[str],
         subject: str | None = None,
         entity: str | Sequence[str] | None = None,
         contains: str | None = None,
@@ -277,7 +280,8 @@ class Reads:
         `ids` adds each source's own id to the rows of a job that matches records.
         `after` is the `next_after` of the previous page.
         """
-        query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
+        conditions = listed("where", where, options)
+        query = {"where": conditions or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict}
         more |= {"ids": ids or None, "contains": contains, "after": after}
         query["entity"] = _check_entities(entity)
@@ -288,7 +292,7 @@ class Reads:
 
     async def rows(
         self,
-        *where: str,
+        *where: str | Sequence[str],
         subject: str | None = None,
         entity: str | Sequence[str] | None = None,
         contains: str | None = None,
@@ -307,7 +311,8 @@ class Reads:
         a row that stays in the table is yielded exactly once. Expired or truncated answers are an
         error, unless `strict` is False.
         """
-        query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
+        conditions = listed("where", where, options)
+        query = {"where": conditions or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict}
         more |= {"ids": ids or None, "contains": contains}
         query["entity"] = _check_entities(entity)
@@ -328,7 +333,7 @@ class Reads:
     async def save_table(
         self,
         path: str | os.PathLike[str],
-        *where: str,
+        *where: str | Sequence[str],
         subject: str | None = None,
         entity: str | Sequence[str] | None = None,
         contains: str | None = None,
@@ -353,7 +358,8 @@ class Reads:
             raise InvalidError(
                 "invalid_parameter", "path", f"{path} must end in .csv, .parquet or .xlsx"
             )
-        query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
+        conditions = listed("where", where, options)
+        query = {"where": conditions or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
         more |= {"strict": strict, "exact_csv": exact_csv or None, "ids": ids or None}
         more |= {"contains": contains, "after": after}
@@ -395,11 +401,12 @@ class Reads:
         )
 
     async def lint(
-        self, *kinds: str, subject: str | None = None, **options: Unpack[Page]
+        self, *kinds: str | Sequence[str], subject: str | None = None, **options: Unpack[Page]
     ) -> types.LintResponse:
         """Return near names, ill-fitting values, and stale or orphaned claims."""
+        chosen = listed("kind", kinds, options)
         return await self._get(
-            types.LintResponse, "/v1/lint", options, kind=kinds or None, subject=subject
+            types.LintResponse, "/v1/lint", options, kind=chosen or None, subject=subject
         )
 
     async def subjects(

@@ -8,6 +8,7 @@ from typing import Any, ClassVar, Literal, NamedTuple, Self, Unpack, cast
 
 from . import _correction, _lists, types
 from ._forget_recalled import selections
+from ._http import listed
 from ._introduction import Introduction
 from ._io import blocking
 from ._last_word import LastWord
@@ -422,15 +423,20 @@ class AsyncMemory:
         claims = (await self._inside.query(*question, lens=lens, **reading))["assertions"]
         return _explanation(self._scope, answer, values, claims, notes)
 
-    async def follow(self, subject: str, *path: str, **options: Unpack[Read]) -> Followed:
+    async def follow(
+        self, subject: str, *path: str | Sequence[str], **options: Unpack[Read]
+    ) -> Followed:
         """Return where a path of predicates leads from a subject.
 
         A predicate with a leading ^ goes backwards, to the subjects that have that value.
         """
-        if not path:
+        given = listed("path", path, options)
+        if not given:
             raise InvalidError("missing_parameter", "path", "give a predicate for each hop")
         steps, notes = list[str](), list[str]()
-        for step in path:
+        for step in given:
+            if not isinstance(step, str):
+                raise TypeError(f"path takes a text, not {type(step).__name__}")
             mark = "^" if step.startswith("^") else ""
             (start, predicate), _, more = await self._names(subject, step.removeprefix(mark))
             steps.append(mark + predicate)

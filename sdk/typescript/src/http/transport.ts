@@ -403,11 +403,22 @@ function queryString(path: string, query: object = {}): string {
     for (const value of [given ?? []].flat()) {
       const plain = value instanceof Date ? unixSeconds(value) : value;
       const isSeconds = typeof plain === "number" && TIMES.includes(name) && !BY_LOG_INDEX.test(path);
-      parameters.append(name, isSeconds ? `@${plain}` : String(plain));
+      parameters.append(name, isSeconds ? `@${plain}` : parameterText(name, plain));
     }
   }
   const text = parameters.toString();
   return text && `?${text}`;
+}
+
+/** Refuses what has no text of its own. A node would take `[object Set]` for a name, and find nothing. */
+function parameterText(name: string, value: unknown): string {
+  const text = String(value);
+  const hasNoText = typeof value === "object" && text === Object.prototype.toString.call(value);
+  if (hasNoText || value == null || Array.isArray(value) || typeof value === "function") {
+    const type = Object.prototype.toString.call(value).slice("[object ".length, -1);
+    refuse("invalid_parameter", name, `${name} takes a text, not ${type}`);
+  }
+  return text;
 }
 
 /** Watches and slow calls need no room in the window, since the node has a limit of its own for each kind. */
