@@ -194,7 +194,12 @@ func addPeriod(metadata map[string]any, args arguments) error {
 		if text == "" {
 			continue
 		}
-		bound, err := unixtime.ParseBound(text, time.Now())
+
+		parse := unixtime.ParseBound
+		if name == assertion.MetaValidUntil {
+			parse = unixtime.ParseEnd
+		}
+		bound, err := parse(text, time.Now())
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}

@@ -105,6 +105,8 @@ func testDecision(t *testing.T, c *client.Client) {
 	}
 	agent.Refused(`settle {`+question+`,"reason":"forgot the value"}`, "either value or reopen")
 	agent.Refused(`settle {`+question+`,"value":"10","reason":"for now","valid_until":"soon"}`, "valid_until")
+	agent.Refused(`settle {`+question+`,"value":"10","reason":"for now","valid_until":"30d"}`, "in 30 days")
+	agent.Refused(`state {`+question+`,"value":"10","source":"desk","valid_until":"30d"}`, "in 30 days")
 	agent.Call(`settle {`+question+`,"value":"10","reason":"for now","valid_until":"2090-03"}`, "firing_hours = 10 (settled ", " until 2090-03-01")
 	agent.Call(`settle {`+question+`,"reason":"new kiln","reopen":true}`, "firing_hours = 9 (disputed")
 	agent.Call(`settle {"subject":"Oven","predicate":"fring_hours","value":"3","reason":"a slip"}`, `Warning: no claim or description has the predicate "fring_hours"`)

@@ -60,17 +60,17 @@ func boundAt(moment time.Time) bound {
 
 // readFixedPeriod reads the bounds that the mapping gives for all rows.
 func (c *Mapper) readFixedPeriod() (err error) {
-	if c.from, err = c.fixedBound(&c.mapping.ValidFrom); err != nil {
+	if c.from, err = c.fixedBound(&c.mapping.ValidFrom, unixtime.ParseBound); err != nil {
 		return fmt.Errorf("--valid-from: %w", err)
 	}
-	if c.until, err = c.fixedBound(&c.mapping.ValidUntil); err != nil {
+	if c.until, err = c.fixedBound(&c.mapping.ValidUntil, unixtime.ParseEnd); err != nil {
 		return fmt.Errorf("--valid-until: %w", err)
 	}
 	return checkPeriod(c.from, c.until)
 }
 
 // fixedBound reads a bound of the mapping in the way in which fixedTimestamp reads its time.
-func (c *Mapper) fixedBound(given *string) (bound, error) {
+func (c *Mapper) fixedBound(given *string, parse unixtime.BoundParser) (bound, error) {
 	text := table.CleanName(*given)
 	if text == "" {
 		return bound{}, nil
@@ -79,7 +79,7 @@ func (c *Mapper) fixedBound(given *string) (bound, error) {
 	if asCell == nil {
 		return b, nil
 	}
-	resolved, err := unixtime.ParseBound(text, c.present())
+	resolved, err := parse(text, c.present())
 	if errors.Is(err, unixtime.ErrUnknownForm) {
 		return b, asCell
 	} else if err != nil {

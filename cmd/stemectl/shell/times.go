@@ -64,12 +64,12 @@ func Period(since, until string) (start, end string, _ error) {
 }
 
 // Bound reads a flag that bounds a period of validity.
-func Bound(flag, text string) (string, error) {
-	bound, err := unixtime.ParseBound(text, time.Now())
+func Bound(flag, text string, parse unixtime.BoundParser) (string, error) {
+	bound, err := parse(text, time.Now())
 	return bound, inFlag(flag, err)
 }
 
-// DecisionEnd reads a flag that is a time at which decisions end, in the forms of Bound. It returns 0 if the flag is not given.
+// DecisionEnd reads a flag that is a time at which decisions end, in the forms of unixtime.ParseEnd. It returns 0 if the flag is not given.
 func DecisionEnd(cmd *cobra.Command, flag string) (uint64, error) {
 	if !cmd.Flags().Changed(flag) {
 		return 0, nil

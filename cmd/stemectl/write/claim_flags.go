@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/process/cli"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 	"github.com/stemedb/stemedb/lens/literal"
 )
 
@@ -146,13 +147,17 @@ func (f *claimFlags) qualified() (json.RawMessage, error) {
 		all[name] = raw
 		return err
 	}
-	for _, b := range []struct{ flag, name, text string }{
-		{"valid-from", assertion.MetaValidFrom, f.validFrom}, {"valid-until", assertion.MetaValidUntil, f.validUntil},
+	for _, b := range []struct {
+		flag, name, text string
+		parse            unixtime.BoundParser
+	}{
+		{"valid-from", assertion.MetaValidFrom, f.validFrom, unixtime.ParseBound},
+		{"valid-until", assertion.MetaValidUntil, f.validUntil, unixtime.ParseEnd},
 	} {
 		if b.text == "" {
 			continue
 		}
-		bound, err := shell.Bound(b.flag, b.text)
+		bound, err := shell.Bound(b.flag, b.text, b.parse)
 		if err != nil {
 			return nil, err
 		}

@@ -87,6 +87,22 @@ func shift(t time.Time, length string, direction int) (time.Time, bool) {
 	return t, false
 }
 
+var unitWords = map[string]string{"s": "second", "m": "minute", "min": "minute", "h": "hour", "d": "day", "w": "week", "mo": "month", "y": "year"}
+
+// spellOut writes a length such as 30d as "30 days". It leaves any other form as it is.
+func spellOut(length string) string {
+	parts := counted.FindStringSubmatch(length)
+	if parts == nil || parts[1] == "" || unitWords[parts[2]] == "" {
+		return length
+	}
+
+	words := parts[1] + " " + unitWords[parts[2]]
+	if parts[1] != "1" {
+		words += "s"
+	}
+	return words
+}
+
 // addMonths stays within the month that it reaches: a month before 31 March is the last day of February.
 func addMonths(t time.Time, months int) time.Time {
 	moved := t.AddDate(0, months, 0)

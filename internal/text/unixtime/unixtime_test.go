@@ -127,6 +127,36 @@ func TestParseBound(t *testing.T) {
 	}
 }
 
+func TestALengthAloneIsNoEnd(t *testing.T) {
+	for text, words := range map[string]string{"30d": "30 days", " 2  Weeks": "2 weeks", "1y": "1 year", "90m": "90 minutes", "1h30m": "1h30m", "a month": "a month"} {
+		ahead, behind := "in "+words, words+" ago"
+		_, ofClaim := ParseEnd(text, now)
+		_, ofDecision := ParseDecisionEnd(text, now)
+		for _, err := range []error{ofClaim, ofDecision} {
+			if err == nil || !strings.HasSuffix(err.Error(), `write "`+ahead+`" or "`+behind+`"`) {
+				t.Errorf("%q as an end: %v", text, err)
+			}
+		}
+
+		age, err := ParseBound(text, now)
+		if err != nil {
+			t.Errorf("%q as a beginning: %v", text, err)
+		}
+		if end, err := ParseEnd(behind, now); end != age || err != nil {
+			t.Errorf("%q is %s (%v), want %s", behind, end, err, age)
+		}
+		if end, err := ParseDecisionEnd(ahead, now); int64(end) <= now.Unix() || err != nil {
+			t.Errorf("%q is %d (%v), which is not ahead", ahead, end, err)
+		}
+	}
+
+	for _, text := range []string{"2027", "@0", "now", "last week", "tomorrow", "2 May 2027"} {
+		if _, err := ParseEnd(text, now); err != nil {
+			t.Errorf("%q as an end: %v", text, err)
+		}
+	}
+}
+
 func TestParseLength(t *testing.T) {
 	const day = 24 * time.Hour
 	for text, want := range map[string]time.Duration{"0": 0, "1500ms": 1500 * time.Millisecond, "720h": 30 * day, "30d": 30 * day, "2 weeks": 14 * day, "1y": 365 * day} {

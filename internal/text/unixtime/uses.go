@@ -37,14 +37,32 @@ func ParseBound(text string, now time.Time) (string, error) {
 	return s.String(), nil
 }
 
-// ParseDecisionEnd reads the end of a decision as ParseBound reads that of a claim, and returns Unix seconds.
-func ParseDecisionEnd(text string, now time.Time) (uint64, error) {
+// ParseEnd is ParseBound for the end of a period. It refuses a length alone, such as 30d. Elsewhere that is an age, but
+// whoever gives it as an end may well mean how long the period lasts.
+func ParseEnd(text string, now time.Time) (string, error) {
 	bound, err := ParseBound(text, now)
+	if err != nil {
+		return "", err
+	}
+
+	length := strings.ToLower(strings.Join(strings.Fields(text), " "))
+	if _, isLength := shift(now, length, 1); isLength {
+		return "", fmt.Errorf(`%.40q may be in the future or in the past: write "in %s" or "%[2]s ago"`, text, spellOut(length))
+	}
+	return bound, nil
+}
+
+// ParseDecisionEnd reads the end of a decision as ParseEnd reads that of a claim, and returns Unix seconds.
+func ParseDecisionEnd(text string, now time.Time) (uint64, error) {
+	bound, err := ParseEnd(text, now)
 	if err != nil {
 		return 0, err
 	}
 	return assertion.ParseDecisionEnd(bound)
 }
+
+// BoundParser is ParseBound or ParseEnd.
+type BoundParser func(text string, now time.Time) (string, error)
 
 // BoundText writes a bound in a form that ParseBound reads: as a date if it is midnight in UTC, and otherwise with its time.
 func BoundText(at uint64) string {
