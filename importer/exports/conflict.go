@@ -3,6 +3,8 @@ package exports
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -18,6 +20,8 @@ type SchemaConflict struct {
 	Database string
 	// Convertible are the predicates that the file has in another unit, to which the cluster's converts.
 	Convertible []PredicateUnit
+	// Others are the sorted predicates of the file's claims and decisions, without any name of a convertible one.
+	Others []string
 	// MayBeCopy is false if the import of a mirror is known to change values that did not come from that database.
 	MayBeCopy bool
 }
@@ -38,6 +42,7 @@ func (r *run) explainConflict(ctx context.Context, cause error) error {
 	// A file of changes need not have all sources of its database.
 	conflict := &SchemaConflict{cause: cause, Database: r.header.ClusterID, MayBeCopy: r.since() > 0 || r.checkOtherSources(ctx) == nil}
 
+	others := maps.Clone(r.foreign.predicates)
 	read := schemacheck.Reading(ctx, r.to)
 	for _, theirs := range r.foreign.schemas {
 		known, err := read(theirs.Name)
@@ -49,7 +54,10 @@ func (r *run) explainConflict(ctx context.Context, cause error) error {
 		differs := ours.Unit != "" && unit != "" && ours.Unit != theirs.Unit
 		if differs && measure.NewReader(ours).Fits(assertion.Text("1 "+unit)) {
 			conflict.Convertible = append(conflict.Convertible, PredicateUnit{theirs.Name, unit})
+			maps.DeleteFunc(others, func(name string, _ bool) bool { return name == theirs.Name || slices.Contains(theirs.Aliases, name) })
 		}
 	}
+
+	conflict.Others = slices.Sorted(maps.Keys(others))
 	return conflict
 }

@@ -21,11 +21,14 @@ type foreign struct {
 	decidedAt map[assertion.Question]uint64
 	// joined has the subjects that an alias of the file leads to or comes from.
 	joined map[string][]string
+	// predicates are those of the file's claims and decisions.
+	predicates map[string]bool
 }
 
 func newForeign() *foreign {
 	return &foreign{merged: map[string]*assertion.Schema{}, histories: map[assertion.Question][]*assertion.Settlement{},
-		decidedAt: map[assertion.Question]uint64{}, joined: map[string][]string{}, lines: map[*assertion.Schema]int{}}
+		decidedAt: map[assertion.Question]uint64{}, joined: map[string][]string{}, lines: map[*assertion.Schema]int{},
+		predicates: map[string]bool{}}
 }
 
 func (f *foreign) note(r *export.Record) {
@@ -34,7 +37,12 @@ func (f *foreign) note(r *export.Record) {
 		if !e.Removed {
 			f.schemas, f.lines[e] = append(f.schemas, e), r.Line
 		}
+	case *assertion.Assertion:
+		if !assertion.IsReservedSubject(e.Subject) {
+			f.predicates[e.Predicate] = true
+		}
 	case *assertion.Settlement:
+		f.predicates[e.Predicate] = true
 		q := assertion.Question{Subject: e.Subject, Predicate: e.Predicate}
 		f.histories[q], f.decidedAt[q] = append(f.histories[q], e), r.Commit.At
 	case *assertion.Alias:
