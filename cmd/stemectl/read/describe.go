@@ -98,14 +98,15 @@ func entityTable(w io.Writer, got *v1.DescribeResponse) {
 	}
 	if len(got.Answers) > 0 {
 		shell.Row(w)
-		shell.Headings(w, "PREDICATE", shell.Text("ANSWER"), "VERDICT", "VOICES", "NEWEST", shell.Text("AGAINST"))
+		shell.Headings(w, withEnd(w, 2, endHeading, "PREDICATE", shell.Text("ANSWER"), "VERDICT", "VOICES", "NEWEST", shell.Text("AGAINST"))...)
 	}
 	for _, answer := range got.Answers {
 		newest := "–" // a decision may answer a question that has no claims
 		if answer.Newest > 0 {
 			newest = shell.Day(answer.Newest)
 		}
-		shell.Row(w, answer.Predicate, answerText(&answer, shell.CellWidth), answer.Verdict, answer.Voices, newest, rivalsCell(&answer))
+		shell.Row(w, withEnd(w, 2, endCell(answer.ValidUntil),
+			answer.Predicate, answerText(&answer, shell.CellWidth), answer.Verdict, answer.Voices, newest, rivalsCell(&answer))...)
 	}
 	switch {
 	case got.Expired:

@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/internal/text/citation"
 	"github.com/stemedb/stemedb/internal/text/display"
 	"github.com/stemedb/stemedb/internal/text/series"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // history is what the command prints.
@@ -51,6 +52,9 @@ type historyEvent struct {
 	Signers v1.Signers      `json:"signers,omitempty"`
 	Claim   *assertion.Hash `json:"claim,omitempty"`
 	Note    string          `json:"note,omitempty"`
+
+	// end is that of the claim's period or of the decision. Only a person gets it.
+	end string
 }
 
 func HistoryCommand(a *shell.App) *cobra.Command {
@@ -136,9 +140,15 @@ func (h *history) addClaim(claim *v1.AssertionDetail) {
 	e := historyEvent{Commit: v1.Commit{LogIndex: claim.LogIndex, CommittedAt: claim.CommittedAt}, Event: "claimed",
 		Subject: claim.Subject, Predicate: claim.Predicate, Value: h.words(claim.Object), Signers: citation.SignersOf(&claim.Assertion), Claim: &claim.Hash}
 	e.Source, e.Cited = citation.OfClaim(&claim.Assertion, claim.Source)
-	if claim.Signed().Qualifiers().Denies {
+
+	qualifiers := claim.Signed().Qualifiers()
+	if qualifiers.Denies {
 		e.Value = "not " + e.Value
 	}
+	if until := qualifiers.Until; until != nil {
+		e.end = unixtime.BoundText(uint64(*until)) // which converts back, so that a time before 1970 stays
+	}
+
 	switch {
 	case claim.Void:
 		e.Note = "its signing key is revoked"
@@ -165,7 +175,7 @@ func (h *history) addDecisions(decided *v1.DecisionHistoryResponse) {
 			Subject: d.Subject, Predicate: d.Predicate, Source: v1.Attribution(d.By, d.Authority), Note: d.Reason}
 		switch {
 		case d.Value != nil:
-			e.Value = series.Decided(d.Values(), h.words)
+			e.Value, e.end = series.Decided(d.Values(), h.words), endCell(d.ValidUntil)
 		case d.Erased:
 			e.Event, e.Note = "decided", "erased"
 		default:
@@ -207,11 +217,13 @@ func (h *history) shownSigners(a *shell.App, cmd *cobra.Command) *shell.AgentNam
 	return new(a.AgentNames(cmd, agents...))
 }
 
-// withCitation adds what only a person gets to a row of the history, before its last two cells.
-func withCitation(w io.Writer, cited, signers any, cells ...any) []any {
+// withCitation adds what only a person gets to a row of the history: the end after its value, and the rest before its last two cells.
+func withCitation(w io.Writer, end string, cited, signers any, cells ...any) []any {
 	if !shell.OnScreen(w) {
 		return cells
 	}
+
+	cells = withEnd(w, len(cells)-3, end, cells...)
 	return slices.Insert(cells, len(cells)-2, cited, signers)
 }
 
@@ -220,7 +232,7 @@ func printHistory(w io.Writer, h *history, signers *shell.AgentNames) {
 		shell.Remark(w, "there is no such claim or decision", "There is no such claim or decision.")
 	} else {
 		subject, predicate := h.questionHeadings()
-		shell.Headings(w, withCitation(w, shell.Text("CITED AS"), shell.Text("SIGNED BY"),
+		shell.Headings(w, withCitation(w, endHeading, shell.Text("CITED AS"), shell.Text("SIGNED BY"),
 			"STORED", "EVENT", subject, predicate, shell.Text("VALUE"), shell.Text("SOURCE"), "CLAIM", shell.Text("NOTE"))...)
 	}
 	for _, e := range h.Events {
@@ -232,7 +244,7 @@ func printHistory(w io.Writer, h *history, signers *shell.AgentNames) {
 		if signers != nil {
 			signedBy = signers.FirstOf(e.Signers.List())
 		}
-		shell.Row(w, withCitation(w, shell.Shorten(e.Cited, 40), signedBy,
+		shell.Row(w, withCitation(w, e.end, shell.Shorten(e.Cited, 40), signedBy,
 			shell.Moment(e.CommittedAt), e.Event, shell.Shorten(e.Subject, 40), shell.Shorten(e.Predicate, 40),
 			shell.Shorten(e.Value, 60), shell.Shorten(e.Source, 40), hash, shell.Shorten(e.Note, 60))...)
 	}

@@ -54,12 +54,12 @@ func showTimeline(a *shell.App, cmd *cobra.Command, q client.Query) error {
 }
 
 func printSteps(w io.Writer, steps []v1.AnswerStep) {
-	shell.Headings(w, "FROM", shell.Detail("UNTIL"), shell.Text("ANSWER"), "VERDICT", shell.Text("CHANGED BY"))
+	shell.Headings(w, withEnd(w, 3, endHeading, "FROM", shell.Detail("UNTIL"), shell.Text("ANSWER"), "VERDICT", shell.Text("CHANGED BY"))...)
 	for i := range steps {
 		step, until := &steps[i], ""
 		if step.Until != 0 {
 			until = shell.Moment(step.Until)
 		}
-		shell.Row(w, shell.Moment(step.At), until, step.Answer.Text, step.Answer.Verdict, eventtext.Cause(step))
+		shell.Row(w, withEnd(w, 3, endCell(step.Answer.ValidUntil), shell.Moment(step.At), until, step.Answer.Text, step.Answer.Verdict, eventtext.Cause(step))...)
 	}
 }

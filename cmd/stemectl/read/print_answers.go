@@ -171,6 +171,25 @@ func verdictCell(a *v1.Answer) string {
 	return a.Verdict + "; " + shell.Shorten(a.Rule.String(), shell.CellWidth)
 }
 
+// endHeading is that of the column for the ends of periods and decisions.
+const endHeading = "VALID UNTIL"
+
+// endCell is the end of a period or a decision, or empty if it is 0.
+func endCell(end uint64) string {
+	if end == 0 {
+		return ""
+	}
+	return unixtime.BoundText(end)
+}
+
+// withEnd inserts the cell of an end into a row if a person reads it, who sees no column that is empty.
+func withEnd(w io.Writer, at int, end string, cells ...any) []any {
+	if !shell.OnScreen(w) {
+		return cells
+	}
+	return slices.Insert(cells, at, any(end))
+}
+
 // rivalsCell lists the strongest values that speak against an answer.
 func rivalsCell(a *v1.Answer) string {
 	const most = 3
