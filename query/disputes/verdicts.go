@@ -124,7 +124,7 @@ func (t *Tracker) countTable(r query.Reader, req table.TableRequest, by string) 
 		case line.End != nil && line.End.Expired:
 			return refuseExpired("a question that selects the rows", nil)
 		case line.End != nil:
-			c.notes = query.Union(line.End.Notes, c.groups.notes(req.Show))
+			c.notes = query.Union(line.End.Notes, c.groups.notes(r, req.Show))
 		}
 		return nil
 	})

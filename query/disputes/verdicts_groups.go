@@ -122,14 +122,14 @@ func (g *grouping) add(row *v1.TableRow) (*rowGroup, error) {
 }
 
 // notes says if the rows have nothing to be grouped by. A table says that itself of a column that was chosen.
-func (g *grouping) notes(shown []string) []string {
+func (g *grouping) notes(r query.Reader, shown []string) []string {
 	if g == nil {
 		return nil
 	}
 	if !g.unused || len(shown) > 0 {
 		return g.typos
 	}
-	return append(g.typos, fmt.Sprintf("no claim with the predicate %.80q was found; check its spelling", g.predicate))
+	return append(g.typos, find.UnusedNote(r, g.predicate))
 }
 
 // onlyGroupsBy reports whether the cells of a column stay out of the counts.

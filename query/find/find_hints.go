@@ -64,42 +64,16 @@ func outweighedNote(c *Condition, subjects outweighedSubjects) string {
 // addHints explains what a find may have missed: unknown predicates, misspelt values, and
 // values that cannot be compared.
 func addHints(r query.Reader, s *Selection, columns []string, out *v1.FindResponse) error {
-	a, conditions := s.request.Ask, s.Conditions
-	for _, predicate := range columns {
-		if answersAny(out.Matches, predicate) {
+	for _, column := range columns {
+		if answersAny(out.Matches, column) {
 			continue
 		}
-		if s.Hop(predicate) != nil {
-			if err := addHopHints(r, s.Predicates(predicate), out); err != nil {
-				return err
-			}
-			continue
-		}
-
-		a.Filter.Predicate = predicate
-		inUse, err := r.HasClaims(a)
-		if err != nil {
+		if err := addColumnHints(r, s, column, out); err != nil {
 			return err
-		}
-		if inUse {
-			continue
-		}
-		out.Notes = append(out.Notes, fmt.Sprintf("found no claim with the predicate %q", predicate))
-		suggestions, err := r.Suggest(a)
-		if err != nil {
-			return err
-		}
-		tested := slices.IndexFunc(conditions, func(c *Condition) bool { return c.Predicate == predicate })
-		for _, similar := range suggestions {
-			if tested >= 0 && similar.Subject == "" {
-				corrected := conditions[tested].clause
-				corrected.Predicate = similar.Predicate
-				similar.Where = corrected.String()
-			}
-			out.DidYouMean = append(out.DidYouMean, similar)
 		}
 	}
-	for _, c := range conditions {
+
+	for _, c := range s.Conditions {
 		if !c.negated && (c.isOrdering() || c.isEquality() && out.Total == 0) {
 			if err := addValueHints(r, s.askFor(r, c).Filter, c, out); err != nil {
 				return err
@@ -109,18 +83,68 @@ func addHints(r query.Reader, s *Selection, columns []string, out *v1.FindRespon
 	return nil
 }
 
-// addHopHints names those predicates of a hop that have no claims.
-func addHopHints(r query.Reader, predicates []string, out *v1.FindResponse) error {
-	for _, predicate := range predicates {
-		inUse, err := r.HasClaims(query.Ask{Filter: query.Under(r.Scope, predicate)})
-		if err != nil {
+// addColumnHints names those predicates of a column that have no claims, and suggests similar columns.
+func addColumnHints(r query.Reader, s *Selection, column string, out *v1.FindResponse) error {
+	a, predicate, reference := s.request.Ask, column, ""
+	if hop := s.Hop(column); hop != nil {
+		a, predicate, reference = query.Ask{Filter: query.Under(r.Scope, hop.Reference)}, hop.Predicate, hop.Reference+hopMark
+		if _, err := noteIfUnused(r, a, out); err != nil {
 			return err
 		}
-		if !inUse {
-			out.Notes = append(out.Notes, fmt.Sprintf("found no claim with the predicate %q", predicate))
+	}
+
+	a.Filter.Predicate = predicate
+	unused, err := noteIfUnused(r, a, out)
+	if !unused || err != nil {
+		return err
+	}
+
+	suggestions, err := r.Suggest(a)
+	if err != nil {
+		return err
+	}
+	tested := slices.IndexFunc(s.Conditions, func(c *Condition) bool { return c.Predicate == column })
+	for _, similar := range suggestions {
+		if similar.Subject == "" {
+			similar.Predicate = reference + similar.Predicate
 		}
+		if tested >= 0 && similar.Subject == "" {
+			corrected := s.Conditions[tested].clause
+			corrected.Predicate = similar.Predicate
+			similar.Where = corrected.String()
+		}
+		out.DidYouMean = append(out.DidYouMean, similar)
 	}
 	return nil
+}
+
+// noteIfUnused adds a note if the predicate of an Ask has no claims, and reports whether it did.
+func noteIfUnused(r query.Reader, a query.Ask, out *v1.FindResponse) (bool, error) {
+	inUse, err := r.HasClaims(a)
+	if inUse || err != nil {
+		return false, err
+	}
+
+	out.Notes = append(out.Notes, fmt.Sprintf("found no claim with the predicate %q%s", a.Filter.Predicate, withinScope(r)))
+	return true, nil
+}
+
+// UnusedNote says that a column of a table has a predicate without claims. It reads the same whether or not the predicate
+// has claims outside the reader's scope.
+func UnusedNote(r query.Reader, predicate string) string {
+	note := fmt.Sprintf("no claim with the predicate %.80q was found%s; check its spelling", predicate, withinScope(r))
+	if r.Scope != "" {
+		note += ", or whether its subjects lie outside that scope"
+	}
+	return note
+}
+
+// withinScope follows the statement that nothing was found. It is empty for a reader of all subjects.
+func withinScope(r query.Reader) string {
+	if r.Scope == "" {
+		return ""
+	}
+	return fmt.Sprintf(" within the API key's scope %.80q", r.Scope)
 }
 
 func answersAny(matches []v1.FindMatch, predicate string) bool {

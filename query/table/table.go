@@ -504,7 +504,7 @@ func (t *Table) addNotes() error {
 			return err
 		}
 		if !inUse {
-			t.end.Notes = append(t.end.Notes, fmt.Sprintf("no claim with the predicate %.80q was found; check its spelling", predicate))
+			t.end.Notes = append(t.end.Notes, find.UnusedNote(t.r, predicate))
 		}
 	}
 	if t.leftOut > 0 {
