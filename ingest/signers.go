@@ -96,6 +96,16 @@ func (w *write) findSigners(r query.Reader, claims []*assertion.Assertion) (err 
 	return nil
 }
 
+// CountKept says how many cells of a plain import would be refused in a state, because another signer is in their way.
+// It reads only the agents of their signatures.
+func CountKept(r query.Reader, cells []*assertion.Assertion) (int, error) {
+	var w write
+	w.Cells = true
+
+	err := w.findSigners(r, cells)
+	return len(w.signers.refusals), err
+}
+
 // isSameList reports whether two claims are values of one list, which is stored or refused as a whole.
 func isSameList(a, b *assertion.Assertion) bool {
 	return a.Subject == b.Subject && a.Predicate == b.Predicate && a.SourceHash == b.SourceHash &&

@@ -39,6 +39,8 @@ type API interface {
 	HoldAudit(ctx context.Context) (_ context.Context, end func(shown bool) error)
 	// MarkScan marks the reads under a context, for the audit log, as ones whose claims the visitor does not see.
 	MarkScan(ctx context.Context) context.Context
+	// CountKept says how many cells of a plain import the node would refuse, because another signing key keeps their values.
+	CountKept(ctx context.Context, key *assertion.APIKey, cells []*assertion.Assertion) (int, error)
 	// Members are those of the cluster, whoever asks.
 	Members(ctx context.Context) []v1.Member
 	// HandOver makes a query under a context store its answer instead of sending it.
@@ -52,6 +54,8 @@ type Config struct {
 	Bodies *bodies.Budget
 	// AuthEnabled says that the API demands keys, so visitors must sign in.
 	AuthEnabled bool
+	// RefusesKeys says that the node stores no API keys, because its settings neither demand nor waive them.
+	RefusesKeys bool
 	// Private says that this is the embedded node of a folder, which is part of no cluster.
 	Private bool
 	// Overruling lets an administrator's corrections and retractions under a context apply to anybody's claims.

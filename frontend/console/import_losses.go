@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/importer"
 	"github.com/stemedb/stemedb/importer/basis"
 	"github.com/stemedb/stemedb/importer/compare"
@@ -40,15 +41,15 @@ func (v *visit) checkRights(view *importView, keys *importer.Remote) error {
 	}
 
 	view.Forbidden = n
-	view.Losses = append(view.Losses, fmt.Sprintf("your API key may not write %s, as in %s", count(n, "claim"), refusals[0]))
+	view.Losses = append(view.Losses, fmt.Sprintf("your API key may not write %s, as in %s", count(n, "claim"), withoutCode(refusals[0])))
 	return nil
 }
 
 // checkSigners counts the claims of a plain import that another signing key is in the way of.
 func (v *visit) checkSigners(view *importView, keys *importer.Remote) (err error) {
-	const mostSources = 50
-	sources := first(mostSources, view.Overlap.Sources)
-	view.Kept, err = keys.KeptByOthers(v.ctx, view.Plan, v.importOptions(view.Form), sources, maxComparedClaims)
+	view.Kept, err = keys.KeptByOthers(v.ctx, view.Plan, v.importOptions(view.Form), func(cells []*assertion.Assertion) (int, error) {
+		return v.server.CountKept(v.ctx, v.Key, cells)
+	})
 	if view.Kept > 0 {
 		view.Losses = append(view.Losses, count(view.Kept, "claim")+" would be refused, because another signing key keeps those values of the source; "+
 			"import the file as another source, or use the browser or the keyring that has that key")
@@ -69,7 +70,7 @@ func (v *visit) findReplaced(view *importView, keys *importer.Remote) error {
 		summary, _ = keys.Preview(v.ctx, plan, options)
 	}
 	if summary.Edition == nil {
-		view.Losses = append(view.Losses, "wherever the file differs from what your signing keys have stated for its sources, it replaces that; the two could not be compared")
+		view.Losses = append(view.Losses, "if you have stored values for this source before, the file replaces those that differ; this page cannot say how many")
 		return v.ctx.Err()
 	}
 

@@ -199,7 +199,7 @@ func runImport(v *visit, view importView) (*page, error) {
 		}
 	}
 	options.Refused = func(r mapping.Refusal) error {
-		options.Warned(r.String())
+		options.Warned(withoutCode(r))
 		return nil
 	}
 	summary, err := keys.Run(v.ctx, view.Plan, options)

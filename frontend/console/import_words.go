@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/mapping"
 )
 
 // This file says in the console's words what the importer advises for stemectl.
@@ -29,6 +30,7 @@ var browserTerms = strings.NewReplacer(
 	"in this keyring", "in this browser",
 	"use the keyring of", "use the browser or the keyring of",
 	", or put that key into STEMEDB_SIGNING_KEY", "",
+	"have an administrator add ", "ask an administrator to import the file and to tick ",
 	"run the command again", "import the file again",
 	"or unset them", "or retract them",
 	"--short-years", "short_years under “"+recipeLabel+"”",
@@ -38,6 +40,7 @@ var browserTerms = strings.NewReplacer(
 
 var (
 	flagPattern = regexp.MustCompile(`\B--[a-z-]+`)
+	leadingCode = regexp.MustCompile(`^[a-z]+(_[a-z]+)+: `)
 	// messagePart is a quoted text, or the words between two of them.
 	messagePart = regexp.MustCompile(quotedValue.String() + `|[^"]+`)
 )
@@ -60,6 +63,12 @@ func controlFor(flag string) string {
 		return "“" + label + "”"
 	}
 	return flag
+}
+
+// withoutCode says where and why a cell was refused, without the code that the node gives to programs.
+func withoutCode(r mapping.Refusal) string {
+	r.Reason = leadingCode.ReplaceAllString(r.Reason, "")
+	return r.String()
 }
 
 // obstacle is the reason in the error of an import that has not begun.
