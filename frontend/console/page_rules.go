@@ -29,7 +29,12 @@ func rulesPage(v *visit) (*page, error) {
 	if !v.Leaderless {
 		err = view.addRulesInForce(v)
 	}
-	return &page{Template: "rules", Title: "Standing rules", Data: view}, err
+
+	p := &page{Template: "rules", Title: "Standing rules", Data: view}
+	if v.Leaderless { // until it can list the rules
+		p.Poll = livePoll
+	}
+	return p, err
 }
 
 func (view *rulesView) addRulesInForce(v *visit) error {

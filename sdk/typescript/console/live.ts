@@ -120,6 +120,7 @@ class LivePage {
     document.getElementById("stale")?.toggleAttribute("hidden", true);
     if (this.#html) {
       const fresh = parse(this.#html);
+      if (canBeCompleted(fresh)) return location.reload();
       patchRegions(fresh, this.onPatch);
       document.dispatchEvent(new CustomEvent(REFRESHED, { detail: fresh }));
     }
@@ -153,6 +154,16 @@ class LivePage {
     banner.hidden = false;
     announce("");
   }
+}
+
+/**
+ * A page that was made without a leader lacks whole parts, which the script has therefore not set up. It is loaded anew
+ * once the node has them, unless that would lose what the visitor has typed.
+ */
+function canBeCompleted(fresh: Document): boolean {
+  const awaitsLeader = (page: Document) => page.querySelector("[data-awaits-leader]") !== null;
+  const hasTyped = document.getElementById("typed") !== null || all<HTMLFormElement>("main form").some(isInUse);
+  return awaitsLeader(document) && !awaitsLeader(fresh) && !hasTyped;
 }
 
 function patchRegions(fresh: Document, onPatch: () => void): void {

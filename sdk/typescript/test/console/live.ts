@@ -1,5 +1,6 @@
 // Pages that update by themselves, also while nodes fail.
 import assert from "node:assert/strict";
+import { waitFor } from "../support/wait.js";
 import { address, questionPage, type Scenarios } from "./site.js";
 
 export const live: Scenarios = {
@@ -58,6 +59,24 @@ export const live: Scenarios = {
     await visitor.page.locator("#stale").waitFor({ state: "hidden" });
     await reader.page.locator("#doctor", { hasNotText: "start it" }).waitFor();
     await reader.sees("#passed details[open]", "3 of 3 voters");
+  },
+
+  async "pages that were opened without a leader get their lists when there is one"(t, site) {
+    await site.contest("Lochinver");
+    const [desk, rules] = [await site.visitor(t), await site.visitor(t)];
+    for (const visitor of [desk, rules]) visitor.tolerated = /status of 503/;
+    const [own, ...others] = site.cluster.nodes;
+    await Promise.all(others.map((node) => node.kill()));
+    await waitFor("the leader to be missed", async () => !(await own?.get("/v1/health"))?.leader);
+
+    await desk.open("/console/work?subject=Lochinver");
+    await rules.open("/console/rules");
+    for (const visitor of [desk, rules]) await visitor.sees("main", "once there is a leader");
+
+    await Promise.all(others.map((node) => node.start()));
+    await desk.sees("#queue", "Lochinver");
+    await desk.sees("[data-shortcuts]", "settle");
+    await rules.page.locator("main", { hasNotText: "leader" }).waitFor();
   },
 
   async "a list of memories changes around a correction that is being typed"(t, site) {
