@@ -27,7 +27,7 @@ func (p *process) console(server *httpapi.Server) (*console.Console, error) {
 	}
 	return console.New(console.Config{
 		API: server, Bodies: p.bodies, AuthEnabled: p.settings.AuthEnabled, OpenID: provider, Examine: p.examine, Logger: p.log,
-		Private: p.private != nil, Overruling: ingest.Overruling,
+		Private: p.private != nil, Overruling: ingest.Overruling, RefusesKeys: p.settings.OpenByDefault,
 		TempDir: p.settings.Node.DataDir, // the only writable folder in a container
 	})
 }

@@ -38,6 +38,8 @@ type accessView struct {
 	Unlisted bool
 	Roles    map[assertion.Role]string
 	Order    []assertion.Role
+	// RefusesKeys says that the node would not store a new one.
+	RefusesKeys bool
 	// Rules give roles to those who sign in with a company account.
 	Rules []openid.Rule
 	// Now tells a form that is sent again from a new one.
@@ -66,7 +68,7 @@ func (accessView) Cites(k v1.Key) string {
 }
 
 func (c *Console) accessPage(v *visit) (*page, error) {
-	var view accessView
+	view := accessView{RefusesKeys: c.config.RefusesKeys}
 	listed, err := v.api.APIKeys(v.ctx)
 	if err != nil && v.Refused() != nil && explain(err).Status == http.StatusServiceUnavailable { // the form must stay
 		listed, err, view.Unlisted = new(v1.KeysResponse), nil, true

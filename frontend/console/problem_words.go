@@ -17,7 +17,9 @@ const tryAgain = "try again in a moment, or on another node"
 var (
 	// programmersAdvice is a clause that names a parameter, a header or a route which no form has.
 	programmersAdvice = regexp.MustCompile(`(^|; |, or )[^;,]*(consistency=|strict=|max_stale|min_index|Retry-After|/readyz)[^;,]*`)
-	tooManyBytes      = regexp.MustCompile(`^(\d+) bytes(?: in NFC)?, (?:more than|not 1 to) (\d+)$`)
+	// command is one that some advice sets off for a terminal.
+	command      = regexp.MustCompile("`((?:openssl|stemectl|stemedb) [^`]+)`")
+	tooManyBytes = regexp.MustCompile(`^(\d+) bytes(?: in NFC)?, (?:more than|not 1 to) (\d+)$`)
 )
 
 // forPeople rewords a problem that has occurred at some time.
@@ -28,6 +30,8 @@ func forPeople(p v1.Problem, at time.Time) v1.Problem {
 			p.Fix = cmp.Or(p.Fix, tryAgain)
 		}
 	}
+
+	p.Fix = command.ReplaceAllString(p.Fix, "“$1”")
 
 	if sizes := tooManyBytes.FindStringSubmatch(p.Detail); sizes != nil && sizes[1] != "0" {
 		p.Detail, p.Fix = "this is too long: it takes "+sizes[1]+" bytes, and there is room for "+sizes[2], "shorten it"
