@@ -70,6 +70,27 @@ type importedView struct {
 	NextChanges string
 }
 
+// valueChanges are the counts of an edition as its preview gives them.
+type valueChanges struct{ Added, Changed, Removed uint64 }
+
+// Changes sums the editions that an import has made. It is nil unless all of its sources are listed with one.
+func (r importRow) Changes() *valueChanges {
+	if len(r.Sources) == 0 || len(r.Sources) < r.SourceCount {
+		return nil
+	}
+
+	var sum valueChanges
+	for _, source := range r.Sources {
+		if source.Edition == nil {
+			return nil
+		}
+		sum.Added += source.Edition.Added
+		sum.Changed += source.Edition.Changed
+		sum.Removed += source.Edition.Removed
+	}
+	return &sum
+}
+
 type changedAnswer struct {
 	Question      question
 	Before, After answer

@@ -137,6 +137,7 @@ func TestASourceListsWhatItsEditionsChanged(t *testing.T) {
 	step("2022.csv", assertion.ImportStep{Action: assertion.ImportEdition, Hashes: []assertion.Hash{gone}, Timestamp: year2022, Changed: 1, Removed: 1, Last: true})
 
 	b := s.signIn(rootKey)
+	b.open("/console/imports").click("2022.csv").shows("0 added 1 changed 1 retracted", "added 1 claim and retracted 2")
 	b.counted("/").in("imports").shows("2022.csv Edition of 1 Jan 2022: 0 values added, 1 changed, 1 retracted", "2020.csv")
 	p := b.counted("/console/sources").shows("2 subjects").in("unranked").shows("too few to judge").lacks("%").click("The atlas")
 	p.in("editions").shows("2022 2022.csv 0 values added, 1 changed, 1 retracted", "2020.csv 3 claims added").click("Show the claims").in("changes").
