@@ -242,8 +242,10 @@ test("a corrected file is chosen again, a typed source brings the button, and re
   await visitor.sees("[role=alert]", "save the file as UTF-8");
   await save(rows, "utf8");
   await visitor.sees("#import-claims", "Süd");
-  await page.locator("[name=source]").pressSequentially("cabin list");
+  await page.getByLabel("Source of all rows").click();
+  await page.keyboard.type("cabin list", { delay: 50 });
   await visitor.sees("[data-import-start]", "4 claims");
+  assert.equal(await page.inputValue("[name=source]:focus"), "cabin list");
 
   await visitor.fill({ "type:warden": "skip", "type:beds": "number" });
   await visitor.sees("[data-import-start]", "1 claim");
@@ -272,7 +274,67 @@ test("the panel of evidence leaves its cell in sight", async (t) => {
       return link.contains(document.elementFromPoint(x + width / 2, y + height / 2));
     };
     assert.ok(await cell.evaluate(isOnTop), `in a window of ${width} px`);
+    if (width < 1280) continue; // where the page scrolls above the panel
+
+    const panel = await visitor.page.locator("#cell-panel").boundingBox();
+    for (const control of await visitor.page.locator(".downloads a, #compare > :visible").all()) {
+      const box = await control.boundingBox();
+      assert.ok(box && panel && box.x + box.width <= panel.x, await control.innerText());
+    }
   }
+});
+
+test("the choice of a memory's scope is as wide as its names", async (t) => {
+  for (const subject of ["skipper/boat", "ferry"]) await site.state(subject, "radar", { predicate: "has" });
+  for (const width of [1280, 390]) {
+    const visitor = await site.visitor(t, { viewport: { width, height: 600 } });
+    await visitor.open("/console/memory");
+    const missing = await visitor.page.locator("select[name=scope]").evaluate((select) => {
+      const whole = document.body.appendChild(select.cloneNode(true) as Element);
+      return whole.clientWidth - select.clientWidth;
+    });
+    assert.ok(missing <= 0, `${missing} px are cut off in a window of ${width} px`);
+  }
+});
+
+test("the button counts what is stored where stemectl has imported a claim that it had stated", async (t) => {
+  const own = await Cluster.start();
+  t.after(() => own.stop());
+  await awaitRecording(new Client(own.url));
+  const env = { ...cleanEnv, HOME: folder, XDG_CONFIG_HOME: folder };
+  const stemectl = (...args: string[]) =>
+    promisify(execFile)(program("stemectl"), [...args, "--url", own.url], { env });
+  const path = join(folder, "bars.csv");
+  writeFileSync(path, "shop,seats\nBar A,1\nBar B,2\n");
+  await stemectl("assert", "Bar A", "seats", "1", "--source", "Bars");
+  await stemectl(
+    "import",
+    path,
+    ..."--source Bars --subject-column shop --value-columns seats --object-type auto".split(" "),
+  );
+
+  const visitor = await Visitor.arrive(t, browser, own.url);
+  await visitor.makeKey();
+  await choose(visitor, "bars.csv", "shop,seats\nBar A,5\nBar B,6\nBar C,7\n");
+  await visitor.fill({ source: "Bars" });
+  await visitor.sees("#losses", "2 claims would be refused");
+  await visitor.sees("[data-import-start]", "Sign and import 1 claim");
+  await sign(visitor, /1 created.*2 refused/);
+  await visitor.sees("[data-import-remarks]", "ask an administrator to import the file");
+  assert.doesNotMatch(await visitor.page.innerText("main"), /other_signer/);
+});
+
+test("a node that stores no API keys does not offer to create one", async (t) => {
+  const [open, waived] = await Promise.all([Cluster.start(), Cluster.start({ flags: ["--auth-enabled=false"] })]);
+  t.after(() => Promise.all([open.stop(), waived.stop()]));
+  const visitor = await Visitor.arrive(t, browser, open.url);
+  await visitor.open("/console/access");
+  await visitor.sees(".banner", "none can be created");
+  assert.equal(await visitor.count("form[action='/console/access']"), 0);
+
+  visitor.origin = waived.url;
+  await visitor.open("/console/access");
+  await visitor.sees("button", "Create the key");
 });
 
 test("a claim that does not count says so", async (t) => {
