@@ -73,7 +73,7 @@ type importedView struct {
 // valueChanges are the counts of an edition as its preview gives them.
 type valueChanges struct{ Added, Changed, Removed uint64 }
 
-// Changes sums the editions that an import has made. It is nil unless all of its sources are listed with one.
+// Changes sums the editions that an import has made. It is nil unless all of its sources are listed with one, and some have counts.
 func (r importRow) Changes() *valueChanges {
 	if len(r.Sources) == 0 || len(r.Sources) < r.SourceCount {
 		return nil
@@ -87,6 +87,10 @@ func (r importRow) Changes() *valueChanges {
 		sum.Added += source.Edition.Added
 		sum.Changed += source.Edition.Changed
 		sum.Removed += source.Edition.Removed
+	}
+
+	if sum == (valueChanges{}) { // a program need not record them
+		return nil
 	}
 	return &sum
 }
