@@ -40,7 +40,7 @@ func canonicalMetadata(raw json.RawMessage) (json.RawMessage, error) {
 	if i := bytes.IndexFunc(canonical, noncharacter); i >= 0 {
 		return nil, metadataError("a Unicode noncharacter in a string", "remove it")
 	}
-	return json.RawMessage(canonical), nil
+	return canonical, nil
 }
 
 // whyNotCanonical words an error of package jsontext for a client.

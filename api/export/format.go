@@ -3,7 +3,6 @@ package export
 import (
 	"bytes"
 	"encoding/json"
-	"encoding/json/jsontext"
 	"fmt"
 	"slices"
 
@@ -265,7 +264,7 @@ func (c *content) add(x *lthash.Expander, r *Record, record json.RawMessage) err
 		for _, agent := range assertion.Signers(e) { // of a succession or revocation
 			signedBy(agent)
 		}
-		canonical := jsontext.Value(record).Clone()
+		canonical := record.Clone()
 		if err := canonical.Canonicalize(); err != nil {
 			return fmt.Errorf("canonical form of a %s: %w", r.Kind, err)
 		}

@@ -87,11 +87,11 @@ type tableCell struct {
 }
 
 // Ticked is what the row's box selects. A name that ends in * would be read as the prefix before that.
-func (r tableRow) Ticked() string {
-	if strings.HasSuffix(r.Subject, "*") {
-		return r.Subject + "*"
+func (row tableRow) Ticked() string {
+	if strings.HasSuffix(row.Subject, "*") {
+		return row.Subject + "*"
 	}
-	return r.Subject
+	return row.Subject
 }
 
 // comparedIn is the parameter with the address of the view whose rows are compared. It stays if none is ticked.
