@@ -88,4 +88,10 @@
 // A restored cluster has a new id, and a gap in its log where writes were lost. The client notices that, and
 // carries on with the new log. A watch or feed cannot carry on without
 // missing changes, so it ends with v1.CodeHistoryMismatch.
+//
+// # Edge cases
+//
+//   - A silent node is left after half of the time until the deadline, or a third with five nodes, but never in under a
+//     second.
+//   - Under overload, about one refused call is retried for every ten that are served.
 package client

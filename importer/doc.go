@@ -41,4 +41,15 @@
 //     The next run skips those rows only if they still have that hash.
 //
 // It never writes to a cluster that is too old to stage an edition (state.go).
+//
+// Edge cases:
+//   - Taking a shared source over looks first to the editions of no team, and else replaces the signer of the team that
+//     imported last.
+//   - Going back to an earlier file makes a new edition, dated now. An unchanged file that is taken over keeps its date
+//     unless one is given.
+//   - An edition leaves out a value that waits for a review, so it is not queued twice.
+//   - Once a quota refuses a row, the source's later rows are refused too, so that the next import keeps their order.
+//   - A plain import keeps a spelling that its source has stated for the same time, with a warning. An edition replaces
+//     it.
+//   - A schema that an undo restores counts as the newest, so it takes the names that it shares with others.
 package importer

@@ -34,4 +34,17 @@
 //
 // The package does no I/O, reads no clock (Input.At is the time), and keeps no state.
 // docs/reference/answers.md has the rules, and docs/reference/lenses.md has the formulas.
+//
+// # Edge cases
+//
+//   - One source's values under two aliases of a subject are rivals, unless they are dated.
+//   - Evidence ages until the day that is asked for, also a future one. An imported claim ages again once its import is
+//     undone or its key is revoked.
+//   - If a range wins, the numbers inside it that contradict the strongest one count against it. Placeholders are shown
+//     only if there is no other value.
+//   - Rivals and tied numbers are grouped by the tolerance around the strongest. For a decision it is measured from the
+//     decided value, and every value contradicts a decision on unknown.
+//   - An announced value replaces, when its period begins, what its agent has said meanwhile without a period.
+//   - A witness's claim comes first without any change of weight, so the claims against it stay its rivals.
+//   - On a predicate with many values, those that a preferred source leaves out are rivals.
 package lens

@@ -58,6 +58,12 @@
 // HAZARDS.md lists the library's open reports, each with the test that guards against it. The
 // guards are in transport/raft_inbound.go, and in raftGate, snapshotGuard, logForRaft and termStarter.
 //
+// # Edge cases
+//
+//   - A name answers a bootstrap when all its IPv4 or all its IPv6 addresses do. A node that has met a member waits
+//     until that member answers again.
+//   - A leader that is cut off from a majority for 8 seconds steps down, if the others have a majority without it.
+//
 // # What it must never do
 //
 // Verify signatures, compute an answer or know HTTP. Claims arrive verified, the state machine

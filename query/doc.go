@@ -42,6 +42,14 @@
 //   - Requests are valid and complete: the caller has checked them and filled in the defaults.
 //   - A refusal is a fault.Error, which has a code but no HTTP status.
 //
+// # Edge cases
+//
+//   - Repeating the present decision word for word, without a condition, is a retry. It ends a challenge for lost
+//     support, but not one by a contrary claim.
+//   - An approved claim is hidden from a known_at before its review.
+//   - Reading or updating a value reads at most three times as much after 100,000 updates as after 20. A decision, an
+//     edition, two names or incomplete lists make that grow with the history.
+//
 // # What it must never do
 //
 // Write, read a clock, or know how the state is stored. It declares the interfaces that it needs

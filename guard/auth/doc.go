@@ -27,6 +27,10 @@
 //     for a person also of the node's settings. API keys change only through the replicated log, so
 //     all nodes that have applied a change give the same result.
 //
+// # Edge cases
+//
+//   - A key's limits are checked before an edition is staged, and again when it is published.
+//
 // # What it must never do
 //
 // Read a clock, know HTTP or the index, or take a claim's signature as proof of who sent a request.

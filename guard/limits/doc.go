@@ -47,6 +47,11 @@
 // a node has not reported is lost with that node. Beyond 100,000 principals, those that used least
 // start again from zero.
 //
+// # Edge cases
+//
+//   - Of several new signers, the first pays. Units are refunded only if no node could try to store the claim.
+//   - A missing signature does not count for the circuit breaker.
+//
 // # What it must never do
 //
 // Read a clock, serve HTTP, know the index, or take a claim's signature as proof of who sent a

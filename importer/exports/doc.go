@@ -20,4 +20,9 @@
 //   - An import is resumable: a state file records how many lines were answered without a gap.
 //
 // It never signs a record, or changes a signed one.
+//
+// Edge cases:
+//   - A mirror with its own decisions on a question gets only the file's last one, which may lose its challenge.
+//   - Without authentication, an administrator's change to the stage of another agent's claim takes effect, but stays
+//     hidden until it is approved.
 package exports

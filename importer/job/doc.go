@@ -23,4 +23,9 @@
 //
 // It never changes a source, a predicate or a name that the job does not mention, unless the job has made
 // it earlier. For a source or a predicate, it must also be told to prune (owned.go).
+//
+// Edge cases:
+//   - A pruned schema keeps the fields that others have set. Adopting respells predicates and sources, but never a
+//     record's id.
+//   - A key that is only a reviewer's can load a job whose sources are unchanged, but that load cannot be undone.
 package job

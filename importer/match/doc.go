@@ -27,4 +27,10 @@
 //   - The reason for a doubt names columns and sources, but quotes no value.
 //
 // It never reads a file or asks a cluster.
+//
+// Edge cases:
+//   - A missing value counts less against a pair than a different one.
+//   - A pair's rivals are the records with at least two thirds of its similarity.
+//   - In a source with duplicates, a shared code joins nothing if the records are clearly unlike, differ where they
+//     must be equal, or were answered to be different.
 package match

@@ -38,4 +38,15 @@
 // the table (lookups.go).
 //
 // It keeps nothing in local files, and never changes an alias that is none of these.
+//
+// Edge cases:
+//   - When a row splits, its key stays with the records that have changed least, then the oldest, then the job's first
+//     source. After the answer "different", each other record goes with the one that it resembles most.
+//   - A record whose code changes keeps its key if its name stays. If both change, the key stays behind unless another
+//     source has the new code in that row, and a pair waits.
+//   - A key without records keeps only its decided cells. No pair waits for a thing that has simply left all sources.
+//   - A record that becomes something else leaves its row even after the answer "same". Undoing that load retracts the
+//     later answers that would join or split the former thing's row.
+//   - The same files give the same keys on an empty cluster, and so does undoing and repeating a load.
+//   - An unanswered pair keeps waiting, unless another answer gives one of its records a partner.
 package rows

@@ -29,6 +29,10 @@
 //   - A block holds no name and no content, and changes no answer. Only imports heed it.
 //   - A key that is restricted to a prefix is told only of blocks on subjects with that prefix.
 //
+// # Edge cases
+//
+//   - Erasing a prefix keeps the aliases that claims outside it also use.
+//
 // # What it must never do
 //
 // Write, log a name, or put one into an error.

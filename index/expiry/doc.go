@@ -35,6 +35,12 @@
 //   - Keeping a further reading never does harm. When in doubt, the claim is kept.
 //   - The claim that a source stored first on a question stays, so a source keeps the team that cited it first.
 //
+// # Edge cases
+//
+//   - If the clock jumps ahead, the horizon catches up at twice its usual speed.
+//   - Later writes see only what is left. A claim with an old date may expire again or shift the time at which a value
+//     began, a copy of an expired claim counts as a source of its own, and gold labels ignore expired claims.
+//
 // # What it must never do
 //
 // Read a clock, do I/O, or remove anything but a plain claim.

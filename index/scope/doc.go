@@ -19,6 +19,12 @@
 //   - The empty prefix has everything, and asking it reads nothing.
 //   - A Cache changes no result, and holds no text.
 //
+// # Edge cases
+//
+//   - A source with over 100,000 claims counts as cited by others.
+//   - If an administrator joins subjects of two teams, readers of all subjects get both under either name. A team's
+//     decision does not count under the other's name, and neither team can replace one that counts under both.
+//
 // # What it must never do
 //
 // Write, or decide an answer.

@@ -37,6 +37,11 @@
 //   - An index from before an erasure is rebuilt. It is searched meanwhile, but its snapshots
 //     say that they are outdated, and only their confirmed hits may be shown (erasure.go).
 //
+// # Edge cases
+//
+//   - An expired claim is never shown, but its words may affect ranking and totals until the next write on its
+//     question, or any erasure.
+//
 // # What it must never do
 //
 // Delay a write or readiness, fail the node, choose an answer, or contact anything but the

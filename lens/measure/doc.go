@@ -64,4 +64,9 @@
 // 128 bytes is no number and no date. A change of what a value reads as changes
 // answers, so it is a new version of the rules that receipts name. NewVersion9Reader, NewVersion6Reader, NewVersion5Reader,
 // NewFormerReader, NewLiteralReader and NewLegacyReader keep the readings of the versions 0.9 down to 0.2.
+//
+// Edge cases:
+//   - Counts of one word, such as 7500 employees, compare as numbers, but 12 b and 007 agents are no counts.
+//   - A time agrees with the day that is written in it, whatever its offset.
+//   - A request's tolerance applies between different units only if the schema has a unit.
 package measure

@@ -29,4 +29,8 @@
 //
 // The package does no I/O and reads no clock. Each method's file has its
 // formula and its source.
+//
+// Edge cases:
+//   - The likelihood of the data does not choose the method, because it favours shared mistakes.
+//   - More labels can lower the accuracy, since good sources that share mistakes are then discounted as copies.
 package truth

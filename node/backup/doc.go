@@ -51,6 +51,13 @@
 //   - An extra backup never makes the schedule remove a scheduled one, or a log backup that continues one.
 //   - Reading checks each byte again, also of a backup that Verify has accepted.
 //
+// # Edge cases
+//
+//   - Full backups leave no gap in the log backups, and extra ones do not put off the next full one.
+//   - A damaged backup does not count among those to keep. It goes once there is a newer one, unless its age keeps it.
+//   - The dates by which backups lose erased content are upper bounds while backups succeed, with one interval to
+//     spare.
+//
 // # What it must never do
 //
 // Know what a segment's content means beyond the frame of a log entry, or remove

@@ -17,6 +17,11 @@
 //   - A read index is dated by when it was asked for. Everything that was committed before that
 //     moment is at or below it.
 //
+// # Edge cases
+//
+//   - A fault of gossip alone never counts as a lost quorum, and the only voter of a cluster is never behind.
+//   - A link that has become slow is noticed only when there is something to send over it.
+//
 // # What it must never do
 //
 // Wait, start a goroutine or talk to another node. Package node brings the facts.

@@ -58,6 +58,12 @@
 //   - A data directory may be a mount point, which cannot be renamed and whose parent is on another
 //     disk. So a restore works only inside it.
 //
+// # Edge cases
+//
+//   - Even with a slow clock, a restored log continues above every index in the folder's backups and the old data.
+//   - A restored cluster has a new id, so its changes of keys do not apply to a backup from before that restore.
+//   - Unless a log store is named, a restore or recovery over old data keeps the former one.
+//
 // # What it must never do
 //
 // Remove data that was not erased: whatever is replaced is renamed, and only the purge of an embedded

@@ -23,4 +23,10 @@
 //
 // A page of the diff of an import reads only as much of the import as it needs to fill (diff_list.go). The next
 // page goes on from there if a ListCache still has the list, and otherwise reads its chunk again up to the cursor.
+//
+// Edge cases:
+//   - Diffs and watches ignore a mere change of order, and a claim that its signer updated does not count as removed.
+//   - A diff that would end inside a finished import ends with that import.
+//   - An approved claim has its original position in the feed. Readers that have passed it get the event of the review.
+//   - A feed of some subjects has the claims under their aliases too.
 package changes

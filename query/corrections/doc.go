@@ -12,4 +12,10 @@
 //   - A plan depends only on the request and the state, and planning a correction again stores nothing new.
 //
 // It must never write anything, or decide who may withdraw a claim. The write does that.
+//
+// Edge cases:
+//   - To keep the order within a second, a correction may be dated a second earlier, but never into the day before, nor
+//     for a fact that changes and has other sources.
+//   - A corrected list keeps the period of each value that stays. If it replaces values with different periods, it has
+//     none.
 package corrections

@@ -19,6 +19,11 @@
 //   - A file has the first version of the format unless it needs the newest.
 //   - Claims are read in pages. An export that fails has no trailer.
 //
+// # Edge cases
+//
+//   - A waiting change of stage is exported, because it is in effect. A claim that a rejected one has deprecated is
+//     left out.
+//
 // # What it must never do
 //
 // Resolve a question, write to the database, or decide who may export.

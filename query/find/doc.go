@@ -12,4 +12,10 @@
 //
 // A scan or the search index only offers candidates, and the view decides. The invariants of package
 // query apply.
+//
+// Edge cases:
+//   - A condition takes the longest predicate in use, even with an operator in its name. A list after = or != also
+//     matches that very text.
+//   - A different digit is no typing error.
+//   - If memory is short, a large question is named as unanswered, and the request succeeds.
 package find

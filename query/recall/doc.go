@@ -23,6 +23,15 @@
 //   - Stored text cannot end a line or pass for a mark.
 //   - The invariants of package query apply.
 //
+// # Edge cases
+//
+//   - A passage that asks something comes with the next speaker's reply. One that only says what the listed facts say
+//     is left out.
+//   - After the best matches come the lasting facts, the other matches, the other facts on their subjects, and the
+//     rest, newest first.
+//   - The value before a temporary change is sought in the newest 200 claims.
+//   - No line is cut short. Large counts of what is left out are estimates, as is a total beyond ten.
+//
 // # What it must never do
 //
 // Choose an answer, or count tokens. Only a client knows its model's tokens, so it cuts a context to its budget.

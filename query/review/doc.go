@@ -20,4 +20,9 @@
 //   - A key with a prefix gets the scores of its own subjects and no offers or candidates, because a rule holds for all.
 //
 // The invariants of package query apply. In particular, it writes nothing: a person accepts an offer.
+//
+// # Edge cases
+//
+//   - A win turns a wrong answer or a tie into the decision. A loss spoils a right answer, or turns a tie that includes
+//     the decision into a wrong answer. Of many values, only the decided ones are compared.
 package review

@@ -13,4 +13,9 @@
 //   - The schema of the table, and the one rule that turns an answer into a typed cell (table_types.go).
 //
 // The invariants of package query apply, except that a table takes as long as its entities need.
+//
+// # Edge cases
+//
+//   - Finding the subjects of given sources reads up to 20,000 claims. Beyond that, every subject is tested.
+//   - A row that an alias renames between two pages counts as new.
 package table

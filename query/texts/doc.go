@@ -18,4 +18,17 @@
 // takes its messages (forget_facts.go), and erasing a message takes its copies (forget_copies.go).
 //
 // It writes nothing, holds no key and calls no model. The invariants of package query apply.
+//
+// Edge cases:
+//   - A note of one passage is read again if a text with the same source has updated it since.
+//   - An unnamed call that repeats the beginning of a stored conversation adds nothing, unless it dates its last
+//     message differently.
+//   - An edited message keeps its time, unless the history has dropped all that followed it. Edits of a forgotten or
+//     erased message are not stored.
+//   - Quotations are compared without case, spacing and punctuation, except between digits.
+//   - A repeated value keeps its end, unless a person updates it without one.
+//   - An old text's addition disputes a newer fact, unless the same agent has stated that fact as an update.
+//   - When forgetting, a value of one or two characters counts only beside a word of the predicate, or in the
+//     assistant's replies to the statement and the request. The next turn finishes an interrupted request.
+//   - A value that had ended only because a forgotten text was newer becomes current again.
 package texts

@@ -24,6 +24,15 @@
 //   - The work is bounded by the limits in history.go, however long the history is.
 //   - Only claims within the reader's scope are read or named.
 //
+// # Edge cases
+//
+//   - Two keys that write at once may learn of each other only with their next write. If both set their first value,
+//     one is refused.
+//   - A period is judged at its moment nearest to now. Among many values, a single one is an addition, unless it is
+//     complete or directly follows its signer's list.
+//   - A condition skips other keys' values, but reads their periods and denials. Over 1,000 later ones leave a line
+//     unchecked.
+//
 // # What it must never do
 //
 // Change a write's status or hash, write anything, or read a clock. The time is that of the Reader.

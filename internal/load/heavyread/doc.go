@@ -22,6 +22,10 @@
 //     Step may be called anywhere.
 //   - A small read takes no lock here and allocates nothing.
 //
+// # Edge cases
+//
+//   - A table or list counts only its current question, and a receipt counts its claims twice.
+//
 // # What it must never do
 //
 // Know what a read does, or interrupt one. Work that never calls Step or a Meter is bounded only by the slots.
