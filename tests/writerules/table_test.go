@@ -73,6 +73,7 @@ var (
 	misfit       = refused("whole number|integer")
 	notAllowed   = refused("allow")
 	otherSigner  = refused("other_signer")
+	keptByKey    = refused("another signing key keeps values")
 	otherKey     = refused("signing key|another key")
 	lostKey      = refused("no fact was stored")
 	erased       = refused("erased")
@@ -123,11 +124,11 @@ var table = []struct {
 	}},
 	{"another signer's value stays alone", writeOverAnotherSigner, cells{
 		set: otherSigner, batch: otherSigner, assert: plainClaim, plain: otherSigner, edition: otherSigner, job: otherSigner, frame: otherSigner,
-		memory: otherAgent, agent: otherAgent, agentCorrect: noMistake, console: otherSigner, export: copied, backup: copied,
+		memory: otherAgent, agent: otherAgent, agentCorrect: noMistake, console: keptByKey, export: copied, backup: copied,
 	}},
 	{"a refusal for a lost key stores no fact", writeWithNewKey, cells{
 		set: otherSigner, batch: otherSigner, assert: plainClaim, plain: otherSigner, edition: otherKey, job: otherKey, frame: otherKey,
-		memory: lostKey, agent: lostKey, console: otherSigner, consoleEdition: otherKey, export: copied, backup: copied,
+		memory: lostKey, agent: lostKey, console: keptByKey, consoleEdition: otherKey, export: copied, backup: copied,
 	}},
 	{"a shorter list drops a value", shortenList, cells{
 		set: right, batch: right, assert: noList, plain: right, edition: right, job: right, frame: right,
