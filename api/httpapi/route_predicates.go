@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/load/bodies"
 	"github.com/stemedb/stemedb/internal/load/heavyread"
 	"github.com/stemedb/stemedb/internal/text/unicode15"
 	"github.com/stemedb/stemedb/lens/descriptions"
@@ -67,12 +68,23 @@ func checkSchemasRoute() route {
 	})
 }
 
-// maxChecked is how many schemas or sources one check may name, which is about what its body can hold of real ones.
-const maxChecked = 100_000
+// maxCheckedValues bounds the JSON values of a check, in all its lists together. That is some 50,000 usual schemas.
+const maxCheckedValues = 250_000
+
+func inspectSchemaCheck(body []byte) (cost int64, err error) {
+	if bodies.CountValues(body) > maxCheckedValues {
+		return 0, &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d values", maxCheckedValues),
+			Fix: "check fewer schemas in one request"}
+	}
+	return inspectStrictly(body, v1.MaxBatchBytes)
+}
 
 func parseSchemaCheck(c *call) (req v1.SchemaCheckRequest) {
-	limits := []listLimit{{"schemas", maxChecked, assertion.CodeInvalidField}, {"except_sources", maxChecked, assertion.CodeInvalidField}}
-	if err := strictBodyWithin(c, v1.MaxBatchBytes, &req, limits...); err != nil {
+	body, err := inspectedJSON(c, v1.MaxBatchBytes, inspectSchemaCheck)
+	if err == nil {
+		err = decodeStrictly(body, &req)
+	}
+	if err != nil {
 		c.query.err = err
 		return req
 	}
