@@ -91,7 +91,7 @@
 //
 // # Edge cases
 //
-//   - A silent node is left after half of the time until the deadline, or a third with five nodes, but never in under a
-//     second.
-//   - Under overload, about one refused call is retried for every ten that are served.
+//   - Of three nodes, a silent one is left after half of the time until the deadline, and of five after a third. That is
+//     at least a second, and usually at most 15 seconds.
+//   - While most retries are refused too, about one refused call is retried for every ten that are served.
 package client

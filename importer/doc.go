@@ -48,8 +48,8 @@
 //   - Going back to an earlier file makes a new edition, dated now. An unchanged file that is taken over keeps its date
 //     unless one is given.
 //   - An edition leaves out a value that waits for a review, so it is not queued twice.
-//   - Once a quota refuses a row, the source's later rows are refused too, so that the next import keeps their order.
-//   - A plain import keeps a spelling that its source has stated for the same time, with a warning. An edition replaces
-//     it.
+//   - Once a quota refuses a claim, its signer's later ones are refused too, so that the next import keeps their order.
+//   - A plain import keeps the spelling of an amount that its source has stated for the same time, with a warning. An
+//     edition replaces it.
 //   - A schema that an undo restores counts as the newest, so it takes the names that it shares with others.
 package importer

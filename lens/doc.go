@@ -37,7 +37,9 @@
 //
 // # Edge cases
 //
-//   - One source's values under two aliases of a subject are rivals, unless they are dated.
+//   - One source's values under two names of a question are rivals if they have one time, or are in an edition whose
+//     rows have no dates.
+//   - Among an edition's rows with one date, the period that began last wins, or else the one that ends first.
 //   - Evidence ages until the day that is asked for, also a future one. An imported claim ages again once its import is
 //     undone or its key is revoked.
 //   - If a range wins, the numbers inside it that contradict the strongest one count against it. Placeholders are shown

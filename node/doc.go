@@ -62,7 +62,8 @@
 //
 //   - A name answers a bootstrap when all its IPv4 or all its IPv6 addresses do. A node that has met a member waits
 //     until that member answers again.
-//   - A leader that is cut off from a majority for 8 seconds steps down, if the others have a majority without it.
+//   - A leader makes way if it cannot connect to a majority for 4 seconds, that majority has fallen behind, and the
+//     others have a majority without it.
 //
 // # What it must never do
 //

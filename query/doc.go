@@ -44,11 +44,11 @@
 //
 // # Edge cases
 //
-//   - Repeating the present decision word for word, without a condition, is a retry. It ends a challenge for lost
-//     support, but not one by a contrary claim.
+//   - Repeating the present decision word for word, without a condition, is a retry. It makes a new decision if
+//     sources have left the old one or its row has changed, but does not end a challenge by a contrary claim.
 //   - An approved claim is hidden from a known_at before its review.
-//   - Reading or updating a value reads at most three times as much after 100,000 updates as after 20. A decision, an
-//     edition, two names or incomplete lists make that grow with the history.
+//   - Reading or updating a value reads at most three times as much after 100,000 updates as after 20. Among other
+//     things, a decision, an edition or two names make that grow with the history (see otherShapes in httpapi's tests).
 //
 // # What it must never do
 //

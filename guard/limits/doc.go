@@ -49,8 +49,9 @@
 //
 // # Edge cases
 //
-//   - Of several new signers, the first pays. Units are refunded only if no node could try to store the claim.
-//   - A missing signature does not count for the circuit breaker.
+//   - Of several new signers, the first pays. The sender pays for an entry that was not stored.
+//   - Units are refunded if the write fails, but not if its outcome is unknown.
+//   - A missing signature counts for the circuit breaker, unless the limits are lenient with the sender.
 //
 // # What it must never do
 //

@@ -31,10 +31,7 @@
 //
 // Edge cases:
 //   - A column's name that matches none exactly is compared without case, spaces, underscores and hyphens.
-//   - In a proposal, times that cannot date claims become the subject's second part, and days named like from and until
-//     are a period. Columns with a row for each combination make the subject together.
 //   - With a column of predicates, each predicate's values count as a column.
 //   - Numbers stay texts if the source's earlier import stored them so. In an edition, another spelling of a day is no
 //     change.
-//   - Among an edition's rows with one date, the period that began last wins, or else the one that ends first.
 package mapping

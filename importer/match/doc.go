@@ -30,7 +30,6 @@
 //
 // Edge cases:
 //   - A missing value counts less against a pair than a different one.
-//   - A pair's rivals are the records with at least two thirds of its similarity.
 //   - In a source with duplicates, a shared code joins nothing if the records are clearly unlike, differ where they
 //     must be equal, or were answered to be different.
 package match

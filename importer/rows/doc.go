@@ -40,13 +40,16 @@
 // It keeps nothing in local files, and never changes an alias that is none of these.
 //
 // Edge cases:
-//   - When a row splits, its key stays with the records that have changed least, then the oldest, then the job's first
-//     source. After the answer "different", each other record goes with the one that it resembles most.
+//   - When a row splits, its key stays with the part that has changed least. Of parts that have changed alike, the
+//     larger one keeps it. If they are unchanged or equally large, that with the oldest record does.
+//   - After the answer "different", each other record of the row goes with the one that it resembles most.
+//   - A pair is shown with up to three rivals: tied records that reach two thirds of its similarity.
 //   - A record whose code changes keeps its key if its name stays. If both change, the key stays behind unless another
 //     source has the new code in that row, and a pair waits.
 //   - A key without records keeps only its decided cells. No pair waits for a thing that has simply left all sources.
 //   - A record that becomes something else leaves its row even after the answer "same". Undoing that load retracts the
 //     later answers that would join or split the former thing's row.
 //   - The same files give the same keys on an empty cluster, and so does undoing and repeating a load.
-//   - An unanswered pair keeps waiting, unless another answer gives one of its records a partner.
+//   - An unanswered pair stops waiting if another answer keeps its rows apart, or gives one of them a record of the
+//     other's source.
 package rows

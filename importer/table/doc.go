@@ -27,8 +27,6 @@
 // The package knows nothing of claims, and never writes to its input.
 //
 // Edge cases:
-//   - The order of day and month comes from the first of: a given format, the column in earlier files, the source's
-//     other dates in the column, its other date columns, the schema, and the file's other sources if they agree.
 //   - An amount is respelled only if answers would misread it. With a decimal comma, 1,125 kg becomes 1.1250 kg, which
 //     cannot be mistaken for thousands.
 //   - Periods from pandas read as 2025, 2025Q4 or 2025-11, and durations as 90 s.

@@ -61,7 +61,8 @@
 // # Edge cases
 //
 //   - Even with a slow clock, a restored log continues above every index in the folder's backups and the old data.
-//   - A restored cluster has a new id, so its changes of keys do not apply to a backup from before that restore.
+//   - A restored cluster has a new id, so the changes of keys in its backups do not apply to a backup from before that
+//     restore. The changes of API keys in its old data do.
 //   - Unless a log store is named, a restore or recovery over old data keeps the former one.
 //
 // # What it must never do

@@ -28,5 +28,5 @@
 //   - Diffs and watches ignore a mere change of order, and a claim that its signer updated does not count as removed.
 //   - A diff that would end inside a finished import ends with that import.
 //   - An approved claim has its original position in the feed. Readers that have passed it get the event of the review.
-//   - A feed of some subjects has the claims under their aliases too.
+//   - A watch of one subject has the claims under its aliases too, unless it switches aliases off.
 package changes

@@ -6,8 +6,4 @@
 // newest memories whose key has no name either, and is no other agent's key in a keyring at hand.
 //
 // It must never write anything: only an administrator decides that two keys are one agent.
-//
-// Edge cases:
-//   - Unnamed memories count as one agent, except one with a given key. Adding to a predicate with many values works
-//     with a new key too.
 package lostkeys

@@ -24,7 +24,8 @@
 //
 // # Edge cases
 //
-//   - A table or list counts only its current question, and a receipt counts its claims twice.
+//   - A table or list counts the claims of its current question and the answers that it keeps. A receipt counts its
+//     claims twice.
 //
 // # What it must never do
 //
