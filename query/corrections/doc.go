@@ -15,7 +15,7 @@
 //
 // Edge cases:
 //   - To keep the order within a second, a correction may be dated a second earlier, but never into the day before, nor
-//     for a fact that changes and has other sources.
+//     for a fact that changes and has other sources, or more claims than are read.
 //   - A corrected list keeps the period of each value that stays. If it replaces values with different periods, it has
 //     none.
 package corrections

@@ -50,6 +50,7 @@ func (p *planner) keepOrder(planned *v1.PlannedClaim, old *assertion.Claim) erro
 // mayMoveBack reports whether the second before a claim's date is as good as that date. It is not at midnight, because
 // an answer as of a day, a month or a year is that of its last second. Nor is it for a fact that changes, if another
 // source or agent has a claim on it: the lens then compares, to the second, since when each has given its value.
+// A history that is too long to read may have such a claim.
 func (p *planner) mayMoveBack(old *assertion.Claim) (bool, error) {
 	if p.isDated() || old.Timestamp <= 1 || old.Timestamp%secondsPerDay == 0 {
 		return false, nil
@@ -63,12 +64,10 @@ func (p *planner) mayMoveBack(old *assertion.Claim) (bool, error) {
 		return false, err
 	}
 
-	alone := true
 	for _, f := range filters {
-		_, err := p.Walk(f, maxRead, func(c *assertion.Claim) bool {
+		alone, err := p.Walk(f, maxRead, func(c *assertion.Claim) bool {
 			sameAgent := c.Owner(p.AgentID) || hasClaim(p.own, c.Hash)
-			alone = sameAgent && c.SourceHash == old.SourceHash || !p.ShowsClaim(&c.Assertion)
-			return alone
+			return sameAgent && c.SourceHash == old.SourceHash || !p.ShowsClaim(&c.Assertion)
 		})
 		if !alone || err != nil {
 			return false, err

@@ -158,19 +158,46 @@ func (p *planner) readOwn() error {
 	for _, f := range filters {
 		f.Agent, f.Superseded = &p.AgentID, true
 		older := 0
-		_, err := p.Walk(f, maxRead, func(c *assertion.Claim) bool {
+		complete, err := p.Walk(f, maxRead, func(c *assertion.Claim) bool {
 			p.take(c)
 			if len(p.named) > 0 && !p.Overrule && !c.Superseded && c.Timestamp < p.named[len(p.named)-1].Timestamp {
 				older++
 			}
 			return older < maxOlder
 		})
+		if err == nil && !complete && older < maxOlder {
+			err = p.readAroundNamed(f)
+		}
 		if err != nil {
 			return err
 		}
 	}
 	slices.SortFunc(p.own, assertion.NewestFirst)
 	slices.SortFunc(p.withdrawn, func(a, b *assertion.Claim) int { return b.Commit.Compare(a.Commit.Position) })
+	return nil
+}
+
+// readAroundNamed is for a history that is too long to read. It adds the claims within a second of each named one,
+// among which a correction must keep its place.
+func (p *planner) readAroundNamed(f assertion.Filter) error {
+	taken := map[assertion.Hash]bool{}
+	for _, c := range slices.Concat(p.own, p.withdrawn) {
+		taken[c.Hash] = true
+	}
+
+	for _, named := range p.named {
+		f.AsOf, f.Current = new(named.Timestamp+1), true
+		_, err := p.Walk(f, maxRead, func(c *assertion.Claim) bool {
+			if !taken[c.Hash] {
+				taken[c.Hash] = true
+				p.take(c)
+			}
+			return c.Timestamp+1 >= named.Timestamp
+		})
+		if err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
