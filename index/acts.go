@@ -135,3 +135,19 @@ func (v *View) Acts(before assertion.Position, visit func(assertion.Recorded[*as
 	}
 	return walkBackwards(v, lookup(aboutActs), &before, func(act assertion.Recorded[*assertion.AuditEvent]) (bool, error) { return visit(act), nil })
 }
+
+// ActsByID visits the acts whose ids have a prefix, in the order of those ids, until visit returns false.
+func (v *View) ActsByID(prefix string, visit func(*assertion.AuditEvent) bool) error {
+	return v.db.walkGroups(v.snapshot, lookup(aboutAct, []byte(prefix)), seqLen, func(key, _ []byte) (bool, error) {
+		s, err := seqAtEnd(key)
+		if err != nil {
+			return false, err
+		}
+
+		act, known, err := entryOf[*assertion.AuditEvent](v, s)
+		if known && !visit(act.Entry) {
+			return false, errStop
+		}
+		return false, err
+	})
+}

@@ -35,6 +35,26 @@ func TestAnActIsStoredOnceAndLeavesTheDigest(t *testing.T) {
 	expect(t, printed(v.Digest() == empty), "true")
 }
 
+func TestActsAreFoundByTheBeginningOfTheirIDs(t *testing.T) {
+	s := newLedger(t)
+	for _, id := range []string{"b-3", "a-1", "b-1", "c-1", "b-2"} {
+		s.inBatch(func(b *Batch, c assertion.Commit) error {
+			_, err := b.PutAct(actOn(assertion.ActExport, id), c)
+			return err
+		})
+	}
+
+	v := s.viewAt(0)
+	for prefix, want := range map[string]string{"a-": "[a-1]", "b-": "[b-1 b-2]", "d-": "[]"} {
+		var found []any
+		err := v.ActsByID(prefix, func(act *assertion.AuditEvent) bool {
+			found = append(found, act.ID)
+			return len(found) < 2
+		})
+		expect(t, printed(found, err), want)
+	}
+}
+
 func TestAnOrdinaryWriteIsNoAct(t *testing.T) {
 	own := stating(ann, "a", "p", "1")
 	text := func(content string) *assertion.Source {

@@ -2,8 +2,6 @@ package ingest
 
 import (
 	"context"
-	"crypto/rand"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -28,11 +26,11 @@ func (w *Writer) RecordExport(ctx context.Context, req Request, file v1.Imported
 
 	isAdmin := auth.May(req.Key, auth.Admin)
 	if file.Index == 0 {
-		return w.findEarlierExports(ctx, imported.Search{File: file, ForAdmin: isAdmin})
+		return w.findEarlierExports(ctx, file, isAdmin)
 	}
 
 	act := imported.Event(file, isAdmin)
-	act.ID, act.At = strings.ToLower(rand.Text()), w.config.Now()
+	act.At = w.config.Now()
 	written, err := w.begin(ctx, req).send(&assertion.Admitted{Entry: act, Admission: assertion.Admission{Authority: auth.Actor(req.Key)}})
 	if err != nil {
 		return nil, err
@@ -40,18 +38,15 @@ func (w *Writer) RecordExport(ctx context.Context, req Request, file v1.Imported
 	return &v1.ImportStepsResponse{Index: written.Index}, nil
 }
 
-func (w *Writer) findEarlierExports(ctx context.Context, search imported.Search) (*v1.ImportStepsResponse, error) {
+func (w *Writer) findEarlierExports(ctx context.Context, file v1.ImportedExport, forAdmin bool) (*v1.ImportStepsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.config.Timeout)
 	defer cancel()
 
-	answer := &v1.ImportStepsResponse{Earlier: &search.Found}
+	answer := new(v1.ImportStepsResponse)
 	err := w.config.Open.With(ctx, cluster.Consistency{}, func(view View) error {
-		answer.Index = view.Applied().Index
-		err := view.Acts(assertion.EndOfLog(), func(r assertion.Recorded[*assertion.AuditEvent]) bool {
-			search.Note(r.Entry)
-			return ctx.Err() == nil
-		})
-		return errors.Join(err, ctx.Err())
+		earlier, err := imported.Find(view.ActsByID, file, forAdmin)
+		answer.Index, answer.Earlier = view.Applied().Index, &earlier
+		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("look for earlier imports from that database: %w", err)

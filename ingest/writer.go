@@ -55,6 +55,8 @@ type View interface {
 	SignedOutThrough(identity string) (uint64, error)
 	// Acts visits the administrative acts before a position, newest first, until visit returns false.
 	Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.AuditEvent]) bool) error
+	// ActsByID visits those whose ids have a prefix, in the order of the ids.
+	ActsByID(prefix string, visit func(*assertion.AuditEvent) bool) error
 }
 
 // Store is the cluster that is written to. Its errors are those of package cluster.

@@ -37,7 +37,7 @@ type ImportedExport struct {
 }
 
 // EarlierExports tells of the imported exports that had all which another selects of its database. For an
-// administrator, only those count that an administrator has imported.
+// administrator, only those count that an administrator has imported, if there are any.
 type EarlierExports struct {
 	// Index is the log index up to which they have brought all erasures, or 0 if there was none.
 	Index uint64 `json:"index"`
@@ -45,6 +45,8 @@ type EarlierExports struct {
 	Digest *assertion.Hash `json:"digest,omitempty"`
 	// DigestIndex is the log index of the export with that digest.
 	DigestIndex uint64 `json:"digest_index,omitempty"`
+	// Unconfirmed tells an administrator that only others have imported them, so an erasure before that index may be missing.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 }
 
 // ImportStepsResponse answers POST /v1/imports.

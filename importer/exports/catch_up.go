@@ -126,10 +126,15 @@ func planCatchUp(ctx context.Context, file *contents, to Cluster, o SignedOption
 	if err != nil {
 		return nil, err
 	}
-	imported := last.Index
-	if imported > 0 && file.since() > imported {
+	if last.Index > 0 && file.since() > last.Index {
 		return nil, fmt.Errorf("%w: the file begins after log index %d, but the last import from its database ended at %d "+
-			"(for an admin API key, only administrators' imports count); import the files in between first, or export again with --since %d", ErrMissesErasures, file.since(), imported, imported)
+			"(an admin API key goes by the last import of an administrator, if there is one); import the files in between first, or export again with --since %d",
+			ErrMissesErasures, file.since(), last.Index, last.Index)
+	}
+
+	imported := last.Index
+	if last.Unconfirmed { // such a record can stop an import, but spares it nothing
+		imported = 0
 	}
 
 	// A tombstone has no subject, so the export of some subjects or a predicate has no trace of erasures.

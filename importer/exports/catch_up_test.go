@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
 func blocksOf(name string) *assertion.Erasure {
@@ -160,6 +162,59 @@ func (writersScript) Restore(context.Context, [][]byte) (*v1.RestoreResponse, er
 
 func (writersScript) RestoreInOrder(context.Context, v1.RestoreRequest) (*v1.RestoreResponse, error) {
 	return nil, problem(http.StatusForbidden, v1.CodeForbidden)
+}
+
+func (writersScript) Export(context.Context, client.ExportQuery) (io.ReadCloser, error) {
+	return nil, problem(http.StatusForbidden, v1.CodeForbidden)
+}
+
+func (s writersScript) RecordExport(_ context.Context, file v1.ImportedExport) (*v1.ImportStepsResponse, error) {
+	return s.recordExport(file, false)
+}
+
+func TestNeitherAnotherKeyNorAnInterruptionHidesAnErasure(t *testing.T) {
+	abc := logOf(claim("a"), claim("b"), claim("c"))
+	a, ab, ac, withOwn := abc[:1], abc[:2], original{abc[0], abc[2]}, abc.then(claim("own"))
+	type file struct {
+		log                         original
+		since                       uint64
+		admin, interrupted, refused bool
+	}
+	for name, c := range map[string]struct {
+		stored original
+		files  []file
+	}{
+		"a writer's nightly job":          {withOwn, []file{{log: a}, {log: ab}, {log: ab}, {log: abc}}},
+		"an administrator takes it over":  {withOwn, []file{{log: a}, {log: a, admin: true}, {log: ab, admin: true}, {log: abc}}},
+		"the job is interrupted":          {withOwn, []file{{log: a, interrupted: true}, {log: a}, {log: ab, interrupted: true}, {log: abc}}},
+		"an erasure stops both keys":      {ab, []file{{log: ab}, {log: ac, refused: true}, {log: ac, admin: true, refused: true}}},
+		"a writer has brought that claim": {ab, []file{{log: a, admin: true}, {log: ab}, {log: ac, admin: true, refused: true}}},
+		"a first try has brought it":      {ab, []file{{log: ab, interrupted: true}, {log: ac, refused: true}}},
+		"a later try has brought it":      {ab, []file{{log: a}, {log: ab, interrupted: true}, {log: ac, refused: true}}},
+		"a writer's file is skipped":      {a, []file{{log: a}, {log: abc[2:], since: 2, admin: true, refused: true}, {log: abc[1:], since: 1, admin: true}}},
+		"the job goes on after changes": {ab, []file{
+			{log: a}, {log: ab[1:], since: 1, admin: true}, {log: abc, refused: true}, {log: abc, admin: true}, {log: withOwn},
+		}},
+	} {
+		node := &script{exported: c.stored.export(t, export.Selection{Predicate: "p"})}
+		for i, f := range c.files {
+			var to Cluster = writersScript{node}
+			if f.admin {
+				to = node
+			}
+			node.requests, node.replies = nil, nil
+			if f.interrupted {
+				node.replies = map[string]string{"claims a": "down", "claims a b": "down"}
+			}
+
+			header := export.Header{ClusterID: "c", Index: f.log[len(f.log)-1].Commit.Index, Selection: &export.Selection{Predicate: "p", Since: f.since}}
+			_, err := Signed(t.Context(), bytes.NewReader(f.log.exportWith(t, header)), to, SignedOptions{})
+			refused := errors.Is(err, ErrMissesErasures) && len(node.requests) == 0
+			if refused != f.refused || (err != nil) != (f.refused || f.interrupted) {
+				t.Errorf("%s, file %d: %v, after %q", name, i, err, node.requests)
+			}
+		}
+	}
 }
 
 func TestAWriterStopsAtTheTombstoneOfAStoredClaim(t *testing.T) {

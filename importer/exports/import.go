@@ -186,6 +186,9 @@ func (r *run) sendAll(ctx context.Context) error {
 		ctx = client.Vouch(ctx)
 	}
 	defer r.claims.stop()
+	if err := r.recordDigest(ctx); err != nil {
+		return err
+	}
 	if err := r.sendErasures(ctx); err != nil {
 		return err
 	}

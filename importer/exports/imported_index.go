@@ -44,15 +44,31 @@ func lastImportOf(ctx context.Context, to Cluster, file *contents) (v1.EarlierEx
 	return *answer.Earlier, nil
 }
 
-// recordIndex notes that the cluster has the file's database up to the file's log index.
-// Refused records do not hold it back, since the erasures have all been applied.
-func (r *run) recordIndex(ctx context.Context) error {
-	if !r.catchUp.advances && r.catchUp.digest == nil || r.header.ClusterID == "" {
+// recordDigest comes before the claims of a selection, because an interrupted import leaves some of them stored.
+func (r *run) recordDigest(ctx context.Context) error {
+	if r.catchUp.digest == nil || r.header.ClusterID == "" {
 		return nil
 	}
 
 	file := r.identity()
-	file.Index, file.Refresh, file.Digest = r.header.Index, !r.catchUp.advances, r.catchUp.digest
+	file.Index, file.Refresh, file.Digest = r.header.Index, true, r.catchUp.digest
+
+	_, err := r.to.RecordExport(ctx, file)
+	if err != nil && !keepsNoRecord(err) {
+		return fmt.Errorf("record the digest of the export: %w", err)
+	}
+	return nil
+}
+
+// recordIndex notes that the cluster has the file's database up to the file's log index.
+// Refused records do not hold it back, since the erasures have all been applied.
+func (r *run) recordIndex(ctx context.Context) error {
+	if !r.catchUp.advances || r.header.ClusterID == "" {
+		return nil
+	}
+
+	file := r.identity()
+	file.Index = r.header.Index
 
 	_, err := r.to.RecordExport(ctx, file)
 	if err != nil && !keepsNoRecord(err) {

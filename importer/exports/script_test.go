@@ -331,14 +331,27 @@ func (s *script) dryRun(request v1.RestoreRequest) *v1.RestoreResponse {
 }
 
 func (s *script) RecordExport(_ context.Context, file v1.ImportedExport) (*v1.ImportStepsResponse, error) {
-	search := imported.Search{File: file}
-	for _, act := range s.acts {
-		search.Note(act)
-	}
+	return s.recordExport(file, true)
+}
+
+func (s *script) recordExport(file v1.ImportedExport, byAdmin bool) (*v1.ImportStepsResponse, error) {
 	if file.Index > 0 {
-		s.acts = append(s.acts, imported.Event(file, true))
+		s.acts = append(s.acts, imported.Event(file, byAdmin))
+		slices.SortFunc(s.acts, func(a, b *assertion.AuditEvent) int { return cmp.Compare(a.ID, b.ID) })
+		return new(v1.ImportStepsResponse), nil
 	}
-	return &v1.ImportStepsResponse{Earlier: &search.Found}, nil
+
+	earlier, err := imported.Find(s.actsByID, file, byAdmin)
+	return &v1.ImportStepsResponse{Earlier: &earlier}, err
+}
+
+func (s *script) actsByID(prefix string, visit func(*assertion.AuditEvent) bool) error {
+	for _, act := range s.acts {
+		if strings.HasPrefix(act.ID, prefix) && !visit(act) {
+			break
+		}
+	}
+	return nil
 }
 
 func (s *script) RecordImport(_ context.Context, steps []assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error) {

@@ -18,7 +18,7 @@ import (
 // checkSelection fails if the cluster may keep claims that the file's database has erased since the last import.
 // It returns the digest to record for the file, which is nil if that of a later file is recorded.
 func checkSelection(ctx context.Context, file *contents, to Cluster, last v1.EarlierExports) (digest *assertion.Hash, _ error) {
-	if file.header.Index <= last.DigestIndex {
+	if file.header.Index < last.DigestIndex {
 		return nil, nil
 	}
 
@@ -26,18 +26,26 @@ func checkSelection(ctx context.Context, file *contents, to Cluster, last v1.Ear
 	if err != nil {
 		return nil, err
 	}
-	lostNone := last.DigestIndex >= last.Index && last.Digest != nil && then == *last.Digest
-	if last.Index == 0 || lostNone {
+
+	lastFile := max(last.Index, last.DigestIndex)
+	follows := lastFile > 0 && file.header.Index > lastFile
+	lostNone := last.DigestIndex == lastFile && last.Digest != nil && then == *last.Digest
+	if !follows || lostNone {
 		return &now, nil
 	}
 
+	advice := fmt.Sprintf("export again with --since %d, or add --keep-erased to erase nothing", max(last.Index, 1))
 	hasMore, err := hasOtherClaims(ctx, file, to)
+	if _, forbidden := asForbidden(err); forbidden {
+		return nil, fmt.Errorf("%w, so nothing was changed: this export by subject or predicate may lack claims that earlier files have brought, "+
+			"and only an administrator can look for those; import it once with an admin API key, %s", ErrMissesErasures, advice)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("compare the export with the cluster's claims on its selection: %w", err)
 	}
 	if hasMore {
 		return nil, fmt.Errorf("%w, so nothing was changed: it stores claims that this export by subject or predicate lacks, and only one with --since "+
-			"says whether they were erased; export again with --since %d, or add --keep-erased to erase nothing", ErrMissesErasures, last.Index)
+			"says whether they were erased; %s", ErrMissesErasures, advice)
 	}
 	return &now, nil
 }
@@ -58,13 +66,10 @@ func claimsDigests(file *contents, earlier uint64) (then, now assertion.Hash, _ 
 }
 
 // hasOtherClaims reports whether the cluster has claims on a file's selection that the file lacks. It asks for an
-// export too, because no query selects under all names. An API key that may not export has to assume so.
+// export too, because no query selects under all names.
 func hasOtherClaims(ctx context.Context, file *contents, to Cluster) (bool, error) {
 	selection := file.identity()
 	stream, err := to.Export(ctx, client.ExportQuery{Subject: selection.Subject, Predicate: selection.Predicate})
-	if _, forbidden := asForbidden(err); forbidden {
-		return true, nil
-	}
 	if err != nil {
 		return false, err
 	}

@@ -2,9 +2,10 @@
 //
 // A finished import leaves an audit event in the name of the file's database, with the file's log index as its target
 // and its selection as subject and predicate. So backups keep that record together with the data, exports do not pass
-// it on, and an erasure takes a name out of it.
+// it on, and an erasure takes a name out of it. The event's id begins with a hash of the database, so Find reads
+// no other events. It reads those from the newest file back to the last one that had the selection.
 //
 // Invariants:
-//   - Whoever may import may record. But an administrator's import relies only on administrators' records, so that
-//     no other API key can make it pass over an erasure.
+//   - Whoever may import may record. But the record of another API key can only stop an administrator's import, and
+//     never makes it pass over an erasure.
 package imported

@@ -1,6 +1,9 @@
 package imported
 
 import (
+	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -14,14 +17,22 @@ const (
 	actionRefresh = "refresh"
 )
 
-// An event's detail has these parts, in this order. The last two are optional, and the digest follows its label.
+// An event's detail has these parts, in this order. The digest is optional, and follows its label.
 const (
 	detail      = "an export of that database, up to this log index"
-	notByAdmin  = "; no administrator has imported it"
 	digestLabel = "; the digest of its claims is "
 )
 
-// Event returns the record of an import, without its id and time.
+// idPrefix begins the ids of one series of events. It has nothing of a selection, since no erasure changes an id.
+func idPrefix(database, action string, byAdmin bool) string {
+	hash, role := sha256.Sum256([]byte(database)), "write"
+	if byAdmin {
+		role = "admin"
+	}
+	return fmt.Sprintf("%s-%x-%s-", action, hash[:8], role)
+}
+
+// Event returns the record of an import, without its time. Within a series, the id of a newer file sorts first.
 func Event(file v1.ImportedExport, byAdmin bool) *assertion.AuditEvent {
 	act := &assertion.AuditEvent{
 		By: assertion.Actor{Type: assertion.ActorNode, ID: file.Database}, Topic: assertion.ActExport, Action: actionImport,
@@ -30,51 +41,80 @@ func Event(file v1.ImportedExport, byAdmin bool) *assertion.AuditEvent {
 	if file.Refresh {
 		act.Action = actionRefresh
 	}
-	if !byAdmin {
-		act.Detail += notByAdmin
-	}
 	if file.Digest != nil {
 		act.Detail += digestLabel + file.Digest.String()
 	}
 
+	act.ID = fmt.Sprintf("%s%016x-%s", idPrefix(file.Database, act.Action, byAdmin), ^file.Index, strings.ToLower(rand.Text()[:16]))
 	act.Fit()
 	return act
 }
 
-// Search finds what is recorded of the files that had all which a file selects of its database.
-type Search struct {
-	File     v1.ImportedExport
-	ForAdmin bool
-	Found    v1.EarlierExports
+// Walk visits the audit events whose ids have a prefix, in the order of those ids, until visit returns false.
+type Walk func(prefix string, visit func(*assertion.AuditEvent) bool) error
+
+// Find returns what is recorded of the files that had all which a file selects of its database.
+func Find(walk Walk, file v1.ImportedExport, forAdmin bool) (v1.EarlierExports, error) {
+	s := search{walk: walk, file: file}
+	if err := s.addImportsBy(true); err != nil {
+		return v1.EarlierExports{}, err
+	}
+	byAdmins := s.found
+
+	if err := s.addImportsBy(false); err != nil {
+		return v1.EarlierExports{}, err
+	}
+	byAnyone := s.found
+
+	if !forAdmin || byAdmins.Index == 0 {
+		byAnyone.Unconfirmed = forAdmin && byAnyone.Index > 0
+		return byAnyone, nil
+	}
+	if byAnyone != byAdmins { // a later file may have brought claims that this digest lacks
+		byAdmins.Digest, byAdmins.DigestIndex = nil, 0
+	}
+	return byAdmins, nil
 }
 
-// Note takes any audit event, in any order.
-func (s *Search) Note(act *assertion.AuditEvent) {
-	if act.Topic != assertion.ActExport || act.By.ID != s.File.Database || !s.selectedBy(act) {
-		return
+type search struct {
+	walk  Walk
+	file  v1.ImportedExport
+	found v1.EarlierExports
+}
+
+// addImportsBy reads the events of administrators, or else those of all others.
+func (s *search) addImportsBy(admins bool) error {
+	if err := s.walk(idPrefix(s.file.Database, actionImport, admins), s.add); err != nil {
+		return err
 	}
-	if s.ForAdmin && strings.Contains(act.Detail, notByAdmin) {
-		return
-	}
+	return s.walk(idPrefix(s.file.Database, actionRefresh, admins), s.add)
+}
+
+// add takes the next event of a series, and reports whether those of older files can still matter.
+func (s *search) add(act *assertion.AuditEvent) bool {
 	index, err := strconv.ParseUint(act.Target, 10, 64)
 	if err != nil {
-		return
+		return true
+	}
+	if index < s.found.Index || act.Action == actionRefresh && index <= s.found.DigestIndex {
+		return false
 	}
 
-	if act.Action == actionImport {
-		s.Found.Index = max(s.Found.Index, index)
+	if act.Action == actionImport && s.selectedBy(act) {
+		s.found.Index = index
 	}
 
 	_, text, _ := strings.Cut(act.Detail, digestLabel)
 	digest, err := assertion.ParseHash(text)
-	if err == nil && act.Subject == s.File.Subject && act.Predicate == s.File.Predicate && index > s.Found.DigestIndex {
-		s.Found.Digest, s.Found.DigestIndex = &digest, index
+	if err == nil && act.Subject == s.file.Subject && act.Predicate == s.file.Predicate && index > s.found.DigestIndex {
+		s.found.Digest, s.found.DigestIndex = &digest, index
 	}
+	return true
 }
 
 // selectedBy reports whether the file of an event had all the questions of this one.
-func (s *Search) selectedBy(act *assertion.AuditEvent) bool {
+func (s *search) selectedBy(act *assertion.AuditEvent) bool {
 	prefix, isPrefix := strings.CutSuffix(act.Subject, "*")
-	hasSubject := act.Subject == "" || act.Subject == s.File.Subject || isPrefix && strings.HasPrefix(s.File.Subject, prefix)
-	return hasSubject && (act.Predicate == "" || act.Predicate == s.File.Predicate)
+	hasSubject := act.Subject == "" || act.Subject == s.file.Subject || isPrefix && strings.HasPrefix(s.file.Subject, prefix)
+	return hasSubject && (act.Predicate == "" || act.Predicate == s.file.Predicate)
 }

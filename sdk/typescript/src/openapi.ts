@@ -3666,7 +3666,7 @@ export interface components {
              */
             standing: "current" | "disputed" | "outdated";
         };
-        /** @description Tells of the imported exports that had all which another selects of its database. For an administrator, only those count that an administrator has imported. */
+        /** @description Tells of the imported exports that had all which another selects of its database. For an administrator, only those count that an administrator has imported, if there are any. */
         EarlierExports: {
             /** @description The newest for the very same selection. */
             digest?: components["schemas"]["Hash"];
@@ -3674,6 +3674,8 @@ export interface components {
             digest_index?: number;
             /** @description The log index up to which they have brought all erasures, or 0 if there was none. */
             index: number;
+            /** @description Tells an administrator that only others have imported them, so an erasure before that index may be missing. */
+            unconfirmed?: boolean;
         };
         /** @description An endorsement in an answer, as it was signed. */
         Endorsement: {

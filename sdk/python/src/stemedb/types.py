@@ -1694,6 +1694,7 @@ class EarlierExports(TypedDict):
     index: int
     digest: NotRequired[Hash]
     digest_index: NotRequired[int]
+    unconfirmed: NotRequired[bool]
 
 
 class Endorsement(TypedDict):
