@@ -110,6 +110,7 @@ def test_a_decision_ends(db: Client, key: Key, name: str) -> None:
     for before, listed in ((end.date(), True), (end - timedelta(seconds=1), False)):
         ending = db.decisions(ends_before=before)["decisions"]
         assert (name in [each["subject"] for each in ending]) == listed
+    assert db.decisions(ends_before=2091)["decisions"] == []  # seconds, and not a year
     db.reopen(name, name, "fixed")
 
 

@@ -21,7 +21,7 @@ DATABASE_HEADER = "X-Stemedb-Database"
 
 MAX_ANSWER_BYTES = 256 << 20
 
-_TIMES = frozenset({"as_of", "known_at", "since", "until", "from", "to"})
+_TIMES = frozenset({"as_of", "known_at", "since", "until", "from", "to", "ends_before"})
 # A node splits other parameters at their commas, or refuses those. Here a comma is part of a name.
 _NAMES = frozenset(
     {"after", "by", "contains", "predicate", "prefix", "q", "scope", "sort", "source", "subject"}
