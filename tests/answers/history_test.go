@@ -83,6 +83,9 @@ func newHistory(n *node, seed uint64, adapt func(kindtest.Profile) kindtest.Prof
 
 // joinNames makes one question of all names, whatever the history has left of their aliases.
 func (h *history) joinNames() {
+	for _, subject := range h.subjects {
+		h.must(h.api.SetAlias(h.Context(), &assertion.Alias{Name: subject, Canonical: kindtest.SpareName(subject), Removed: true}))
+	}
 	if len(h.subjects) > 1 {
 		h.must(h.api.SetAlias(h.Context(), &assertion.Alias{Name: h.subjects[0], Canonical: h.subjects[1], Removed: true}))
 		h.must(h.api.SetAlias(h.Context(), &assertion.Alias{Name: h.subjects[1], Canonical: h.subjects[0]}))
