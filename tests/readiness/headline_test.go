@@ -22,7 +22,7 @@ func concurrentRun(day int, stolen float64, targets ...loadtest.Target) *Report 
 
 func ratioOf(value float64) loadtest.Target {
 	spread := &loadtest.Spread{Least: 1.4, Most: 4.5, Count: 5, Parts: "rounds"}
-	return loadtest.Target{Name: "the ratio", Value: value, Limit: 2, Below: true, Met: value < 2, Unit: "x", Spread: spread}
+	return loadtest.Target{Name: "ratio", Value: value, Limit: 2, Below: true, Met: value < 2, Unit: "x", Spread: spread}
 }
 
 func TestTheHeadlineIsTheFigureWithTheLeastMargin(t *testing.T) {
@@ -48,9 +48,9 @@ func TestThePageAndTheSummariesShowFiguresBesideColours(t *testing.T) {
 	const against = " x against `< 2 x` (1.4 to 4.5 in 5 rounds)"
 	page := pageWith(t, concurrentRun(5, 0.02, ratioOf(1.99)), concurrentRun(6, 0.3, ratioOf(4.2)), reportOf(7, nil, "port"))
 	for _, want := range []string{
-		"#load-concurrent): judged by concurrent: the ratio is 4.2" + against + " |",
-		"Missed in load-concurrent: concurrent: the ratio is 4.2" + against + ". The host took CPU time away during load-concurrent (up to 30 %).",
-		"least margin is load-concurrent, in concurrent: the ratio is 1.99" + against + ". The host took less than 10 %",
+		"#load-concurrent): the ratio was 4.2 x, and must be below 2 x |",
+		"Missed in load-concurrent: concurrent: ratio is 4.2" + against + ". The host took CPU time away during load-concurrent (up to 30 %).",
+		"least margin is load-concurrent, in concurrent: ratio is 1.99" + against + ". The host took less than 10 %",
 		"| 1 of 1 rows are green. |",
 	} {
 		if !strings.Contains(page, want) {
@@ -76,23 +76,27 @@ func TestFiguresThatAreOnlyReportedHaveTheirOwnColumn(t *testing.T) {
 	ratio.Reported = true
 	p99 := loadtest.Target{Name: "p99", Value: 100, Limit: 200, Below: true, Met: true, Unit: "ms"}
 
-	for judged, targets := range map[string][]loadtest.Target{
-		"concurrent: p99 is 100 ms against `< 200 ms` (measured once)":  {ratio, p99},
-		"0 of 500 acknowledged claims were lost, and 0 requests failed": {ratio},
+	const counts = "0 of 500 acknowledged claims were lost, and 0 requests failed"
+	for _, c := range []struct {
+		targets          []loadtest.Target
+		inReport, onPage string
+	}{
+		{[]loadtest.Target{ratio, p99}, "concurrent: p99 is 100 ms against `< 200 ms` (measured once)", "the p99 was 100 ms"},
+		{[]loadtest.Target{ratio, {Name: "memory growth", Value: 5, Limit: 64, Met: true, Unit: "MiB"}}, counts, counts},
 	} {
-		r := concurrentRun(5, 0, targets...)
+		r := concurrentRun(5, 0, c.targets...)
 		r.Outcomes[0].Load.Results[0].Verification.Acknowledged = 500
 		report, err := r.markdown()
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		want := "| green | " + judged + " | concurrent: the ratio is 4.2 x (1.4 to 4.5 in 5 rounds); the host took"
+		want := "| green | " + c.inReport + " | concurrent: ratio is 4.2 x (1.4 to 4.5 in 5 rounds); the host took"
 		if !strings.Contains(report, want) {
 			t.Errorf("want %q in\n%s", want, report)
 		}
-		if page := pageWith(t, r); !strings.Contains(page, "| green: "+judged+" |") {
-			t.Errorf("want %q in\n%s", judged, page)
+		if page := pageWith(t, r); !strings.Contains(page, "| green: "+c.onPage+" |") {
+			t.Errorf("want %q in\n%s", c.onPage, page)
 		}
 		if strings.Contains(r.Summary(), ratio.Name) {
 			t.Errorf("the summary gives a margin that is not judged: %s", r.Summary())

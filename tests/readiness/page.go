@@ -133,9 +133,8 @@ func timeOfDay(file string) string {
 }
 
 var (
-	// rowLine matches a line in a report's table of rows, and targetLine one in its table of load targets.
-	rowLine    = regexp.MustCompile(`(?m)^\| [^|]+ \| (\S+) \| (green|RED) \| ([^|\n]*) \| ([^|\n]*) \| [\d.]+ \| (.*) \|$`)
-	targetLine = regexp.MustCompile(`(?m)^\| (\S+) \| \d+ \| \S+ \| ([^|\n]+) \| [^|\n]+ \| ([^|\n]*) \| ([^|\n]*) \|`)
+	// rowLine matches a line in a report's table of rows.
+	rowLine = regexp.MustCompile(`(?m)^\| [^|]+ \| (\S+) \| (green|RED) \| ([^|\n]*) \| ([^|\n]*) \| [\d.]+ \| (.*) \|$`)
 	// Reports of 0.8 name their version only as that of load-test.
 	versionLine = regexp.MustCompile(`(?m)^\| (?:version \||program \| load-test) ([^ ,]+)`)
 )
@@ -161,12 +160,7 @@ func (e *entry) read(path string) error {
 	tables, _, _ := strings.Cut(text, "\n"+sectionsFollow) // the output of the commands may look like anything
 	e.rows = map[string]result{}
 	for _, m := range rowLine.FindAllStringSubmatch(tables, -1) {
-		e.rows[m[1]] = result{green: m[2] == "green", judged: m[3], command: m[5], values: map[string]string{}}
-	}
-	for _, m := range targetLine.FindAllStringSubmatch(tables, -1) {
-		if r, ran := e.rows[m[1]]; ran {
-			r.values[m[2]] = m[3] + m[4] // it is either judged or only reported
-		}
+		e.rows[m[1]] = result{green: m[2] == "green", judged: m[3], command: m[5], targets: readTargets(tables, m[1], m[3])}
 	}
 	return nil
 }

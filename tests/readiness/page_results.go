@@ -3,18 +3,15 @@ package readiness
 import (
 	"cmp"
 	"fmt"
-	"regexp"
-	"slices"
 	"strings"
 )
 
 // result is what a report says about one row.
 type result struct {
 	green   bool
-	judged  string // what decided its colour
-	command string // as a cell of a table
-	// values are those of its load's targets, by name.
-	values map[string]string
+	judged  string   // what decided its colour
+	command string   // as a cell of a table
+	targets []target // of its load
 }
 
 // rowsOnPage returns either our own rows or the required ones. The loads come first, because they have figures.
@@ -63,18 +60,11 @@ func newestRun(archive []entry, row string) (entry, bool) {
 // as it is now, so it is marked, and a load's flags say how it differed.
 func (r result) describe(row *Row, report string, usual load) string {
 	text := "green"
-	details := []string{cmp.Or(r.fill(row.Figure), r.judged)}
 	if !r.green {
 		text = fmt.Sprintf("[**red**](%s#%s)", report, row.Name)
-		details = []string{r.fill(row.Figure)}
-		if r.judged != "" {
-			details = append(details, "judged by "+r.judged)
-		}
 	}
-
-	details = slices.DeleteFunc(details, func(detail string) bool { return detail == "" })
-	if len(details) > 0 {
-		text += ": " + strings.Join(details, "; ")
+	if figures := r.figures(row); figures != "" {
+		text += ": " + figures
 	}
 
 	if r.command == code(row.command(usual)) {
@@ -86,16 +76,19 @@ func (r result) describe(row *Row, report string, usual load) string {
 	return "**not run in this form.** With another command it was " + text
 }
 
-var placeholder = regexp.MustCompile(`\{[^}]+\}`)
+// figures says in words what a row is judged by, and why it is red. A run that lacks a value of the row's
+// Figure is described by its own targets.
+func (r result) figures(row *Row) string {
+	figure := r.fill(row.Figure)
+	missed := r.clauses(func(t target) bool { return t.missed })
 
-// fill puts the values into a Row.Figure. It returns nothing if the run lacks one of them.
-func (r result) fill(figure string) string {
-	for _, name := range placeholder.FindAllString(figure, -1) {
-		value, measured := r.values[strings.Trim(name, "{}")]
-		if !measured {
-			return ""
-		}
-		figure = strings.ReplaceAll(figure, name, value)
+	switch {
+	case missed == "" && !headlineText.MatchString(r.judged): // it judges no speed
+		return cmp.Or(figure, r.judged)
+	case missed == "":
+		return cmp.Or(figure, r.clauses(func(t target) bool { return t.judged }))
+	case figure == "":
+		return missed
 	}
-	return figure
+	return figure + ". It failed because " + missed
 }

@@ -23,6 +23,19 @@ func sustainedRun(p99 float64) *Report {
 	return r
 }
 
+func mixedRun() *Report {
+	p99 := func(name string, ms float64) loadtest.Target {
+		return loadtest.Target{Name: name, Value: ms, Limit: 200, Below: true, Met: true, Unit: "ms"}
+	}
+
+	r := reportOf(5, nil, "load-mixed")
+	r.Outcomes[0].Load = &loadtest.Report{Results: []*loadtest.Result{
+		{Scenario: loadtest.Mixed, Targets: []loadtest.Target{p99("write p99", 1), p99("read p99", 2)}},
+		{Scenario: loadtest.Hotspot, Targets: []loadtest.Target{p99("write p99", 3)}},
+	}}
+	return r
+}
+
 func withCommand(r *Report, command string) *Report {
 	r.Outcomes[0].Command = command
 	return r
@@ -38,6 +51,10 @@ func TestThePageShowsTheNewestRunOfEachRow(t *testing.T) {
 	noRate := sustainedRun(20)
 	noRate.Outcomes[0].Load.Results[0].Targets[1].Name = "another"
 
+	lostClaims := sustainedRun(300)
+	scenario := lostClaims.Outcomes[0].Load.Results[0]
+	scenario.Targets = slices.Insert(scenario.Targets, 0, loadtest.Target{Name: "claims lost", Value: 3, Note: "on one node"})
+
 	for name, c := range map[string]struct {
 		reports             []*Report
 		row, figure, report string
@@ -50,10 +67,15 @@ func TestThePageShowsTheNewestRunOfEachRow(t *testing.T) {
 		"no hour":          {[]*Report{all}, "load-hour", "**not run**", ""},
 		"the hour":         {[]*Report{hourOf(3), hourOf(4), all}, "load-hour", "green", "results/2026-03-04-load-hour-102030.md"},
 		"a load":           {[]*Report{sustainedRun(20)}, "load-sustained", "green: p99 20 ms at 999 /s" + windows, some5},
-		"a figure missing": {[]*Report{noRate}, "load-sustained", "green: sustained: write p99 is 20 ms against `< 200 ms` (measured once)", some5},
+		"a figure missing": {[]*Report{noRate}, "load-sustained", "green: the write p99 was 20 ms", some5},
 		"a red load": {[]*Report{sustainedRun(300)}, "load-sustained",
 			"[**red**](" + some5 + "#load-sustained): p99 300 ms at 999 /s" + windows +
-				"; judged by sustained: write p99 is 300 ms against `< 200 ms` (measured once)", some5},
+				". It failed because the write p99 was 300 ms, and must be below 200 ms", some5},
+		"a red count, and a red time": {[]*Report{lostClaims}, "load-sustained",
+			"[**red**](" + some5 + "#load-sustained): p99 300 ms at 999 /s" + windows + ". It failed because the number of claims lost " +
+				"was 3 (on one node), and must be at most 0; the write p99 was 300 ms, and must be below 200 ms", some5},
+		"two scenarios": {[]*Report{mixedRun()}, "load-mixed",
+			"green: under the mixed load, the p99 is 2 ms for reads and 1 ms for writes. With every claim on one question, it is 3 ms", some5},
 		"another load": {[]*Report{withCommand(sustainedRun(20), loadTest+"--nodes 1")}, "load-sustained",
 			"**not run in this form.** With `--nodes 1` it was green: p99 20 ms at 999 /s" + windows, some5},
 		"another script": {[]*Report{withCommand(reportOf(5, nil, "port"), "true")}, "port", "**not run in this form.** With another command it was green", some5},
@@ -98,12 +120,15 @@ func TestAnAreaPassesOnlyIfAllItsRowsDo(t *testing.T) {
 
 // A name that load-test does not have would silently leave the page without that figure.
 func TestFiguresNameTargetsOfLoadTest(t *testing.T) {
-	source := mustRead(t, root+"/cmd/load-test/loadtest/targets.go") + mustRead(t, root+"/tests/bench/overloadbench/report.go") + `"write p99"` // that one is put together
+	source := mustRead(t, root+"/cmd/load-test/loadtest/targets.go") + mustRead(t, root+"/tests/bench/overloadbench/report.go") + `"write p99" "read p99"` // those are put together
 
 	// These names are put together from several literals, each of which must exist.
 	literals := strings.NewReplacer(
 		"below 200 ms", "below %g ms",
 		" at 2 times the capacity from ", "| at %g times the capacity from %s|",
+		" at 3 times the capacity from ", "| at %g times the capacity from %s|",
+		loadtest.Mixed+": ", "",
+		loadtest.Hotspot+": ", "",
 	)
 
 	for _, r := range rowsByName() {

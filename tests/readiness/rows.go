@@ -31,7 +31,8 @@ type Row struct {
 	Own bool
 	// Shows is what has been seen when the row is green.
 	Shows string
-	// Figure, if set, is what the page shows of a load. Each {name} in it stands for the value of that target.
+	// Figure, if set, is what the page shows of a load. Each {name} in it stands for the value of that target,
+	// and {scenario: name} for that in one of several scenarios.
 	Figure string
 	// Package and Tests make a command of `go test`: each of the tests must run and
 	// pass, none may be skipped. Without them Script is the command, for bash.
@@ -229,6 +230,8 @@ func loadRows() []Row {
 			Fault: fault{"writes take every core for 0.2 s of every second",
 				beforeCommit("for range 64 { go func() { for time.Now().UnixMilli()%1000 < 200 {} }() }"), "read p99 under both loads is"}},
 		{Name: "load-mixed", Group: "load", Area: areaLoad, Own: true,
+			Figure: "under the mixed load, the p99 is {mixed: read p99} for reads and {mixed: write p99} for writes. " +
+				"With every claim on one question, it is {hotspot: write p99}",
 			Shows:  "one node keeps a p99 below 200 ms under mixed reads and writes, and with every claim on one question",
 			Script: onOneNode + "mixed,hotspot --duration {others}",
 			Fault:  slow},
@@ -236,7 +239,11 @@ func loadRows() []Row {
 			Figure: "at twice its capacity, plain clients got {share of the capacity for reads served at 2 times the capacity from plain clients} " +
 				"of that capacity for reads, and {share of the capacity for writes served at 2 times the capacity from plain clients} for writes. " +
 				"The Go SDK got {share of the capacity for reads served at 2 times the capacity from the Go SDK} " +
-				"and {share of the capacity for writes served at 2 times the capacity from the Go SDK}",
+				"and {share of the capacity for writes served at 2 times the capacity from the Go SDK}. " +
+				"At three times, plain clients got {share of the capacity for reads served at 3 times the capacity from plain clients} " +
+				"and {share of the capacity for writes served at 3 times the capacity from plain clients}, " +
+				"while a quiet key got {requests of a quiet key served at 3 times the capacity from plain clients} of its requests, " +
+				"and the slowest probe took {slowest probe at 3 times the capacity from plain clients}",
 			Shows:  "one node that the Go SDK or plain clients offer twice its capacity serves at least 65 % of that capacity, and 45 % at three times; it answers its probes within a second and 90 % of a quiet key's requests, stores no refused write, and recovers within ten seconds",
 			Script: `go run ./tests/bench overload -nodes 1 -cpus 0 -sdk go,none -times 2,3 -duration {others} -results "${LOAD_TEST_RESULTS:-}"`,
 			Fault: fault{"the SDK sends every request, and it begins to compute on arrival", []edit{
