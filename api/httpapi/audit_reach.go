@@ -31,8 +31,8 @@ type recordedRead struct {
 // reachOf applies the declarations of its route to a record.
 func (s *Server) reachOf(record *v1.AuditRecord) (reach auditlog.Reach) {
 	r, inPath := s.routeOfRead(record.Path)
-	if r == nil {
-		return reach
+	if r == nil { // as for a write
+		return auditlog.Reach{CitesAll: record.CitesAll}
 	}
 
 	params, _ := url.ParseQuery(record.Query) // the pairs that can be read are enough

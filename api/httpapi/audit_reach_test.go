@@ -141,7 +141,7 @@ func TestTheAuditSearchFindsEveryReadThatShowsAMarker(t *testing.T) {
 		}
 	}
 
-	// No write is recorded as a read, so none may show a marker. They come last, because they change the answers.
+	// The writes come last, because they change the answers. Those that are made to meet a marker are in audit_writes_test.go.
 	examples := newContract(t, newFixture(t))
 	byName := func(a, b httpapi.Route) int { return strings.Compare(a.Path+a.Method, b.Path+b.Method) }
 	for _, route := range slices.SortedFunc(slices.Values(s.server.Routes()), byName) {

@@ -87,11 +87,11 @@ func inspectedJSON(c *call, limit int64, inspect func([]byte) (int64, error)) ([
 // strictBody reads a JSON body and refuses fields that it does not know.
 func strictBody(c *call, into any) error { return strictBodyWithin(c, assertion.MaxJSONBytes, into) }
 
-// strictBodyWithin is strictBody for JSON of up to most bytes. Beyond assertion.MaxJSONBytes, every
-// list of the body needs a limit.
+// strictBodyWithin is strictBody for JSON of up to most bytes, with limits on some of its lists.
 func strictBodyWithin(c *call, most int, into any, lists ...listLimit) error {
 	body, err := inspectedJSON(c, max(int64(most), v1.MaxAssertBytes), func(body []byte) (int64, error) {
-		return inspectStrictly(body, most, lists...)
+		values, err := inspectStrictly(body, most, lists...)
+		return bodies.CostOfValues(values), err
 	})
 	if err != nil {
 		return err
@@ -129,15 +129,21 @@ func checkLists(body []byte, lists []listLimit) error {
 	return nil
 }
 
-// inspectStrictly refuses what can be seen to be wrong without decoding it, and returns what decoding takes.
-func inspectStrictly(body []byte, most int, lists ...listLimit) (cost int64, err error) {
+// maxValues bounds the JSON values of a body at any depth, and so the memory that it takes to decode them. It
+// leaves room for the longest history of a chat, and for some 100,000 usual schemas.
+const maxValues = 500_000
+
+// inspectStrictly refuses what can be seen to be wrong without decoding it, and counts the values of the body.
+func inspectStrictly(body []byte, most int, lists ...listLimit) (values int, err error) {
 	if err := checkLists(body, lists); err != nil {
 		return 0, err
 	}
-	if err := assertion.CheckPlainJSONWithin(body, most); err != nil {
-		return 0, err
+
+	values = bodies.CountValues(body)
+	if values > maxValues {
+		return 0, &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d values", maxValues), Fix: "send less in one request"}
 	}
-	return bodies.CostOfJSON(body)
+	return values, assertion.CheckPlainJSONWithin(body, most)
 }
 
 // decodeStrictly decodes a body that inspectStrictly has let through.

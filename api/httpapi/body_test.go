@@ -35,6 +35,21 @@ func TestListsAreCountedOnBothSidesOfTheirLimits(t *testing.T) {
 	}
 }
 
+func TestValuesAreBoundedAtAnyDepth(t *testing.T) {
+	f := newFixture(t)
+	values := "[" + strings.Repeat("0,", 500_000) + "0]"
+	for _, tc := range []struct{ path, body, fix string }{
+		{"/v1/predicates/check", `{"schemas":[{"allow":` + values + `}]}`, "send less"},
+		{"/v1/imports", `{"steps":[{"hashes":` + values + `}]}`, "send less"},
+		{"/v1/texts/prepare", `{"history":[{"parts":` + values + `}]}`, "name the conversation"},
+	} {
+		problem := refused(t, f.do(http.MethodPost, tc.path, tc.body, jsonType), http.StatusRequestEntityTooLarge, v1.CodeBodyTooLarge)
+		if !strings.HasSuffix(problem.Detail, " values") || !strings.HasPrefix(problem.Fix, tc.fix) {
+			t.Errorf("%s: %s; %s", tc.path, problem.Detail, problem.Fix)
+		}
+	}
+}
+
 func TestARequestGivesItsMemoryBack(t *testing.T) {
 	budget := bodies.New(3 << 20)
 	f := newFixture(t, func(c *httpapi.Config) { c.Bodies = budget })

@@ -40,6 +40,9 @@ func (s *Server) answer(c *call, status int, media string, body any) error {
 	if err := checkResponseSize(buffer.Len()); err != nil {
 		return err
 	}
+	if err := s.auditShown(c, body); err != nil {
+		return err
+	}
 	send(c, status, media, buffer.Bytes())
 	return nil
 }

@@ -21,6 +21,8 @@ import (
 func assertRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert", access: auth.Write, handler: withShapeAdvice(storeBody(v1.MaxAssertBytes, assert)),
+		quotingCode: v1.CodeOtherSigner,
+
 		id: "assert", tag: tagClaims, summary: "Store one signed claim",
 		description: "The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. If the source does not say just what was written, the answer has `counts: false` and `why_not`. " +
 			"To set a value, as the SDKs' `set` does, sign the claim with `\"stemedb:complete\": true` and a new random text as `\"stemedb:event\"` in its `source_metadata`. " +
@@ -45,6 +47,8 @@ func assert(c *call, body []byte) (*v1.AssertResponse, error) {
 func batchRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: withShapeAdvice(assertBatch()),
+		quotingCode: v1.CodeOtherSigner,
+
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
 		description: "Without `unchanged_since`, lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values, and do not say whether a claim counts.",
 		params: []paramDoc{

@@ -10,7 +10,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/load/bodies"
 	"github.com/stemedb/stemedb/internal/load/heavyread"
 	"github.com/stemedb/stemedb/internal/text/unicode15"
 	"github.com/stemedb/stemedb/lens/descriptions"
@@ -22,7 +21,7 @@ import (
 
 func describeRoute() route {
 	return accept(v1.MaxAssertBytes, describedPredicate, route{
-		path: "/v1/predicates", access: auth.Describe,
+		path: "/v1/predicates", access: auth.Describe, quotingCode: assertion.CodePredicateInvalid,
 		id: "describePredicate", tag: tagKnowledge, summary: "Replace a predicate's whole schema",
 		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. It is refused if it would change a stored amount or date, or bring back a value that an edition has replaced, except in a stage or with `X-Verbatim`. With `removed` the description is taken back.",
 		body:        entryBody("PredicateContent", `{"name": "nausea_rate", "description": "Share of patients who report nausea", "aliases": ["nausea incidence"], "type": "number", "unit": "%", "values": "one"}`),
@@ -57,7 +56,7 @@ func changePredicateRoute() route {
 
 func checkSchemasRoute() route {
 	return readRoute(parseSchemaCheck, schemachange.Check, route{
-		method: http.MethodPost, path: "/v1/predicates/check", access: auth.Read,
+		method: http.MethodPost, path: "/v1/predicates/check", access: auth.Read, quotingCode: assertion.CodePredicateInvalid,
 		id: "checkSchemas", tag: tagKnowledge, summary: "Check schemas against what is stored",
 		description: "Refuses schemas that would change a stored amount or date, or bring back a value that an edition has replaced. " +
 			"Ask before you send schemas in a stage or with `X-Verbatim`. Stores nothing.",
@@ -68,23 +67,8 @@ func checkSchemasRoute() route {
 	})
 }
 
-// maxCheckedValues bounds the JSON values of a check, in all its lists together. That is some 50,000 usual schemas.
-const maxCheckedValues = 250_000
-
-func inspectSchemaCheck(body []byte) (cost int64, err error) {
-	if bodies.CountValues(body) > maxCheckedValues {
-		return 0, &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d values", maxCheckedValues),
-			Fix: "check fewer schemas in one request"}
-	}
-	return inspectStrictly(body, v1.MaxBatchBytes)
-}
-
 func parseSchemaCheck(c *call) (req v1.SchemaCheckRequest) {
-	body, err := inspectedJSON(c, v1.MaxBatchBytes, inspectSchemaCheck)
-	if err == nil {
-		err = decodeStrictly(body, &req)
-	}
-	if err != nil {
+	if err := strictBodyWithin(c, v1.MaxBatchBytes, &req); err != nil {
 		c.query.err = err
 		return req
 	}

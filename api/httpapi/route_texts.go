@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -88,21 +89,16 @@ func parseText(c *call) textCall {
 	return textCall{req, c}
 }
 
-// maxHistoryValues bounds the JSON values of a history, and so the memory that it takes to decode them.
-const maxHistoryValues = 500_000
-
 // passageCost is about the most memory that one passage of an answer takes, however short its message.
 const passageCost = 4 << 10
 
 func inspectText(body []byte) (cost int64, err error) {
-	values := bodies.CountValues(body)
-	if values > maxHistoryValues {
-		return 0, &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d values", maxHistoryValues),
-			Fix: "name the conversation, and send only its last messages"}
-	}
-	cost, err = inspectStrictly(body, v1.MaxBatchBytes,
+	values, err := inspectStrictly(body, v1.MaxBatchBytes,
 		listLimit{"messages", v1.MaxPassages, assertion.CodeInvalidField}, listLimit{"history", chat.MaxMessages, v1.CodeBodyTooLarge})
-	return cost + passageCost*int64(min(values, v1.MaxPassages)), err
+	if refusal, refused := errors.AsType[*fault.Error](err); refused && refusal.Code == v1.CodeBodyTooLarge {
+		refusal.Fix = "name the conversation, and send only its last messages"
+	}
+	return bodies.CostOfValues(values) + passageCost*int64(min(values, v1.MaxPassages)), err
 }
 
 func readText(c *call, req *v1.TextRequest) error {

@@ -44,6 +44,8 @@ type route struct {
 	// its audit record cites all that it showed (audit_reach.go). A read without either may cover any subject.
 	subjects func(recordedRead) []string
 	citesAll func(recordedRead) bool
+	// quotingCode is the code of a refusal whose text may quote stored values, and so counts as a read (audit_writes.go).
+	quotingCode string
 	// lasting makes an embedded node keep its derived data current from then on, because the client stays.
 	lasting bool
 	// searchesToSuggest says that it needs the search index only to suggest names, which a client may do without.

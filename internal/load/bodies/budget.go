@@ -65,7 +65,10 @@ func Of(w http.ResponseWriter, r *http.Request, limit int64, sender Sender) Body
 }
 
 // CostOfJSON is the Inspect of a body that encoding/json decodes. It refuses nothing.
-func CostOfJSON(body []byte) (int64, error) { return costPerValue * int64(CountValues(body)), nil }
+func CostOfJSON(body []byte) (int64, error) { return CostOfValues(CountValues(body)), nil }
+
+// CostOfValues is CostOfJSON for a body whose values are counted already.
+func CostOfValues(values int) int64 { return costPerValue * int64(values) }
 
 // Hold is the memory that one request has reserved. The zero value holds none.
 type Hold struct {
