@@ -40,7 +40,7 @@ def test_conditions_may_come_in_a_list(db: Client, key: Key, name: str) -> None:
 
 
 def test_lists_and_values_that_have_a_text_are_sent(fake: FakeNodes) -> None:
-    [url] = fake.play(OK, OK, OK)
+    [url] = fake.play(OK, OK, OK, OK, OK, OK)
     subject: Any = UUID(int=1)
     tolerance: Any = Decimal("0.5")
 
@@ -49,12 +49,18 @@ def test_lists_and_values_that_have_a_text_are_sent(fake: FakeNodes) -> None:
             await client.find(["a=1", "b=2"], as_of=date(2024, 6, 30), tolerance=tolerance)
             await client.follow(subject, ["employer", "city"])
             await client.lint(["stale", "orphan"])
+            await client.find("a=1", where="b=2")
+            await client.follow("ann", path=["employer", "city"])
+            await client.lint(kind="stale")
 
     asyncio.run(ask())
     assert [parse_qs(urlsplit(request.path).query) for request in fake.requests] == [
         {"where": ["a=1", "b=2"], "as_of": ["2024-06-30"], "tolerance": ["0.5"]},
         {"subject": [str(subject)], "path": ["employer", "city"]},
         {"kind": ["stale,orphan"]},
+        {"where": ["a=1", "b=2"]},
+        {"subject": ["ann"], "path": ["employer", "city"]},
+        {"kind": ["stale"]},
     ]
 
 

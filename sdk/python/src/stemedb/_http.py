@@ -6,7 +6,7 @@ import sys
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, TypeGuard, cast
+from typing import Any, TypeGuard
 from urllib.parse import quote, urlencode, urlsplit
 
 import httpx2
@@ -121,12 +121,8 @@ def segment(name: str) -> str:
     return quote(name, safe="").replace(".", "%2E")
 
 
-def listed(name: str, arguments: Iterable[object], options: Mapping[str, object]) -> list[object]:
-    """The items of a parameter that a method takes as *arguments, of which each may be a list.
-
-    It adds the keyword argument of that name, which it takes out of the method's own `options`.
-    """
-    by_keyword = cast(dict[str, object], options).pop(name, None)
+def listed(arguments: Iterable[object], by_keyword: object) -> list[object]:
+    """The items of a parameter that a method takes as *arguments or by keyword, or in lists."""
     given = arguments if by_keyword is None else [*arguments, by_keyword]
     return [item for each in given for item in (each if _is_list(each) else [each])]
 

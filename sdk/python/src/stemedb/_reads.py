@@ -191,7 +191,8 @@ class Reads:
 
     async def find(
         self,
-        *where: str | Sequence[str],
+        *conditions: str | Sequence[str],
+        where: str | Sequence[str] | None = None,
         subject: str | None = None,
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
@@ -208,14 +209,15 @@ class Reads:
         With `strict=False`, a likely typing error in a predicate gives only a note.
         `after` is the `next_after` of the previous page.
         """
-        conditions = listed("where", where, options)
-        query = {"where": conditions, "subject": subject, "sort": sort, "show": show, "lens": lens}
+        wanted = listed(conditions, where)
+        query = {"where": wanted, "subject": subject, "sort": sort, "show": show, "lens": lens}
         more = {"strict": strict, "after": after}
         return await self._get(types.FindResponse, "/v1/find", options, **query, **more)
 
     async def find_pages(
         self,
-        *where: str | Sequence[str],
+        *conditions: str | Sequence[str],
+        where: str | Sequence[str] | None = None,
         subject: str | None = None,
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
@@ -228,8 +230,8 @@ class Reads:
 
         A page that says `truncated` may lack matches.
         """
-        conditions = listed("where", where, options)
-        query = {"where": conditions, "subject": subject, "sort": sort, "show": show, "lens": lens}
+        wanted = listed(conditions, where)
+        query = {"where": wanted, "subject": subject, "sort": sort, "show": show, "lens": lens}
 
         async def read(at: dict[str, Any]) -> ListPage[types.FindResponse, types.FindMatch]:
             parameters = {**query, "strict": strict, **options, **at}
@@ -246,19 +248,21 @@ class Reads:
     async def follow(
         self,
         subject: str,
-        *path: str | Sequence[str],
+        *hops: str | Sequence[str],
+        path: str | Sequence[str] | None = None,
         scope: str | None = None,
         lens: str | None = None,
         **options: Unpack[Read],
     ) -> types.FollowResponse:
         """Return the chains of answers along a path of predicates. A leading ^ goes backwards."""
-        steps = listed("path", path, options)
+        steps = listed(hops, path)
         query = {"subject": subject, "path": steps, "scope": scope, "lens": lens}
         return await self._get(types.FollowResponse, "/v1/follow", options, **query)
 
     async def table(
         self,
-        *where: str | Sequence[str],
+        *conditions: str | Sequence[str],
+        where: str | Sequence[str] | None = None,
         subject: str | None = None,
         entity: str | Sequence[str] | None = None,
         contains: str | None = None,
@@ -280,8 +284,8 @@ class Reads:
         `ids` adds each source's own id to the rows of a job that matches records.
         `after` is the `next_after` of the previous page.
         """
-        conditions = listed("where", where, options)
-        query = {"where": conditions or None, "subject": subject, "sort": sort, "show": show}
+        wanted = listed(conditions, where)
+        query = {"where": wanted or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict}
         more |= {"ids": ids or None, "contains": contains, "after": after}
         query["entity"] = _check_entities(entity)
@@ -292,7 +296,8 @@ class Reads:
 
     async def rows(
         self,
-        *where: str | Sequence[str],
+        *conditions: str | Sequence[str],
+        where: str | Sequence[str] | None = None,
         subject: str | None = None,
         entity: str | Sequence[str] | None = None,
         contains: str | None = None,
@@ -311,8 +316,8 @@ class Reads:
         a row that stays in the table is yielded exactly once. Expired or truncated answers are an
         error, unless `strict` is False.
         """
-        conditions = listed("where", where, options)
-        query = {"where": conditions or None, "subject": subject, "sort": sort, "show": show}
+        wanted = listed(conditions, where)
+        query = {"where": wanted or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict}
         more |= {"ids": ids or None, "contains": contains}
         query["entity"] = _check_entities(entity)
@@ -333,7 +338,8 @@ class Reads:
     async def save_table(
         self,
         path: str | os.PathLike[str],
-        *where: str | Sequence[str],
+        *conditions: str | Sequence[str],
+        where: str | Sequence[str] | None = None,
         subject: str | None = None,
         entity: str | Sequence[str] | None = None,
         contains: str | None = None,
@@ -358,8 +364,8 @@ class Reads:
             raise InvalidError(
                 "invalid_parameter", "path", f"{path} must end in .csv, .parquet or .xlsx"
             )
-        conditions = listed("where", where, options)
-        query = {"where": conditions or None, "subject": subject, "sort": sort, "show": show}
+        wanted = listed(conditions, where)
+        query = {"where": wanted or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
         more |= {"strict": strict, "exact_csv": exact_csv or None, "ids": ids or None}
         more |= {"contains": contains, "after": after}
@@ -401,10 +407,14 @@ class Reads:
         )
 
     async def lint(
-        self, *kinds: str | Sequence[str], subject: str | None = None, **options: Unpack[Page]
+        self,
+        *kinds: str | Sequence[str],
+        kind: str | Sequence[str] | None = None,
+        subject: str | None = None,
+        **options: Unpack[Page],
     ) -> types.LintResponse:
         """Return near names, ill-fitting values, and stale or orphaned claims."""
-        chosen = listed("kind", kinds, options)
+        chosen = listed(kinds, kind)
         return await self._get(
             types.LintResponse, "/v1/lint", options, kind=chosen or None, subject=subject
         )

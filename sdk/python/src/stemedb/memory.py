@@ -424,13 +424,17 @@ class AsyncMemory:
         return _explanation(self._scope, answer, values, claims, notes)
 
     async def follow(
-        self, subject: str, *path: str | Sequence[str], **options: Unpack[Read]
+        self,
+        subject: str,
+        *hops: str | Sequence[str],
+        path: str | Sequence[str] | None = None,
+        **options: Unpack[Read],
     ) -> Followed:
         """Return where a path of predicates leads from a subject.
 
         A predicate with a leading ^ goes backwards, to the subjects that have that value.
         """
-        given = listed("path", path, options)
+        given = listed(hops, path)
         if not given:
             raise InvalidError("missing_parameter", "path", "give a predicate for each hop")
         steps, notes = list[str](), list[str]()
