@@ -51,11 +51,11 @@ func TestAChangedFactIsStoredAlikeByStateAndRemember(t *testing.T) {
 func TestRetractForgetsTheMessageThatSearchHasShown(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Options{Nodes: 1}).Client()
 	ada := scopedAgent(t, c, "ada", "home/")
-	long := "My locker code is 4711. " + strings.Repeat("The weather was fine all week. ", 30)
-	ada.Call(`remember {"messages":["I own a kayak.","` + long + `"],"claims":[{"subject":"locker","predicate":"code","value":"4711","quote":"code is 4711"}]}`)
+	long := "My locker code is marzipan. " + strings.Repeat("The weather was fine all week. ", 30)
+	ada.Call(`remember {"messages":["I own a kayak.","` + long + `"],"claims":[{"subject":"locker","predicate":"code","value":"marzipan","quote":"code is marzipan"}]}`)
 	subject := regexp.MustCompile(`text:[0-9a-f]{16}#2`).FindString(ada.Call(`search {"query":"locker code"}`))
 	ada.Call(`retract {"subject":"`+subject+`","predicate":"stemedb:passage"}`, "retracted 3 claims")
 	left := ada.Call(`search {"query":"kayak locker weather"}`, "I own a kayak")
-	mustLack(t, left, "4711")
+	mustLack(t, left, "marzipan")
 	mustLack(t, left, "was fine")
 }

@@ -83,30 +83,31 @@ def test_an_erasure_stops_for_the_other_facts_of_a_message(
 
 def test_an_erased_message_stays_out_of_a_window(secured: tuple[str, str], name: str) -> None:
     url, root = secured
-    said = ["Hello.", "Hi.", "My code is 4711.", "Noted.", "Rain?", "No.", "Thanks.", "Welcome."]
+    said = ["Hello.", "Hi.", "My code is marzipan.", "Noted.", "Rain?", "No.", "Thanks.", "Bye."]
     with Memory(url, key=Key.generate(), scope=name, api_key=root) as memory:
         for end in range(1, len(said) + 1):
             memory.remember_text(said[:end][-4:], "chat")
             if end == 5:
-                assert memory.forget(memory.recall("4711"), erase=True) == 2
-        assert "4711" not in str(list(memory.client.claims(f"{name}/*", include="superseded")))
+                assert memory.forget(memory.recall("marzipan"), erase=True) == 2
+        assert "marzipan" not in str(list(memory.client.claims(f"{name}/*", include="superseded")))
 
 
 @pytest.mark.filterwarnings("ignore::stemedb.forgetting.TextRemainsWarning")
 def test_a_request_to_forget_can_be_undone_or_erased(secured: tuple[str, str], name: str) -> None:
     url, root = secured
-    fact = {"subject": "user", "predicate": "pin", "value": "7391"}
-    claims = [{**fact, "quote": "PIN is 7391"}, {**fact, "action": "forget", "quote": "Forget it"}]
-    chat = [("user", "My PIN is 7391."), ("assistant", "7391, noted."), ("user", "Forget it.")]
+    pin = "marzipan"  # digits may also stand in a random id
+    fact = {"subject": "user", "predicate": "pin", "value": pin}
+    claims = [{**fact, "quote": f"is {pin}"}, {**fact, "action": "forget", "quote": "Forget it"}]
+    chat = [("user", f"My PIN is {pin}."), ("assistant", f"{pin}, noted."), ("user", "Forget it.")]
     with Memory(url, key=Key.generate(), scope=name, api_key=root) as memory:
         (gone,) = memory.remember_text(chat, model=lambda _: claims).forgotten
-        assert (gone.value, len(gone.claims), len(gone.passages)) == ("7391", 4, 3)
-        assert "7391" not in memory.context("PIN")
+        assert (gone.value, len(gone.claims), len(gone.passages)) == (pin, 4, 3)
+        assert pin not in memory.context("PIN")
 
         for claim in gone.claims:
             memory.client.restore(claim, memory.key)
-        memory.remember_text([("assistant", "Type 7391.")], model=lambda _: [])
-        assert memory.explain("user", "pin").text == "7391"
+        memory.remember_text([("assistant", f"Type {pin}.")], model=lambda _: [])
+        assert memory.explain("user", "pin").text == pin
         assert memory.forget(memory.recall("type")[0], erase=True) == 1
 
         memory.remember_text([("user", "Forget it now.")], model=lambda _: claims[1:])
