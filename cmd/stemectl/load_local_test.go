@@ -22,6 +22,10 @@ func TestTheWeeklyJob(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/private",
 		Setup: func(env *testscript.Env) error {
+			if err := dateFilesAlike(env.WorkDir); err != nil {
+				return err
+			}
+
 			files := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				if r.FormValue("key") != secret {
 					w.WriteHeader(http.StatusForbidden)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -52,6 +53,10 @@ func runScripts(t *testing.T, dir string) {
 		// hashof NAME sets the variable NAME to the hash in the last output.
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf, "shortof": shortOf, "doctor": doctorPasses, "follow": follow},
 		Setup: func(env *testscript.Env) error {
+			if err := dateFilesAlike(env.WorkDir); err != nil {
+				return err
+			}
+
 			// What is computed of a script's claims would be an entry at any time.
 			cluster, err := localcluster.TemporaryOf(context.Background(), server, "", 1, map[string]string{"auth-enabled": "false", "trust-interval": "1h", "truth-interval": "1h"})
 			if err != nil {
@@ -68,6 +73,22 @@ func runScripts(t *testing.T, dir string) {
 			env.Setenv("GOGC", "400")
 			return nil
 		},
+	})
+}
+
+// dateFilesAlike gives the files of a script one modification time. An import dates its claims by that, and the
+// second may turn while they are unpacked.
+func dateFilesAlike(dir string) error {
+	folder, err := os.Stat(dir)
+	if err != nil {
+		return err
+	}
+
+	return filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		return os.Chtimes(path, folder.ModTime(), folder.ModTime())
 	})
 }
 
