@@ -98,7 +98,7 @@ func TestATableIsPlainSmallAndInTheOrderOfItsJob(t *testing.T) {
 	s.must(s.api.SetRules(t.Context(), "county", nil, "recency"))
 
 	b := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret)
-	p := b.open("/console/table?all=true").hasCells("Avon, Single source", "120, Confirmed", "?Avon or Ouse, Tied", "decided by a standing rule")
+	p := b.counted("/console/table?all=true").hasCells("Avon, Single source", "120, Confirmed", "?Avon or Ouse, Tied", "decided by a standing rule")
 	for _, view := range []*page{p, p.click("Next page")} {
 		if got, want := view.headings(), "name zip river height founded area county advice"; got != want {
 			t.Errorf("%s has the columns %q, want %q", view.Request.URL, got, want)

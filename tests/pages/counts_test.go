@@ -54,7 +54,7 @@ func TestARuleCanBeMadeForSomeOfThePreviewedPredicates(t *testing.T) {
 
 	b, prefer := s.signIn(rootKey), "/console/prefer?prefer="+assertion.SourceNamed("The trial").String()
 	b.open(prefer).submit("Make it a standing rule", "on", "rate0").shows("The rule is saved")
-	b.open("/console/table?all=true").shows("On this page, standing rules decide 50 cells")
+	b.counted("/console/table?all=true").shows("On this page, standing rules decide 50 cells")
 	b.open("/console/table?entity=drug1").shows("A standing rule decides 1 cell").lacks("On this page, a")
 }
 

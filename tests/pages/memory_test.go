@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -18,12 +19,13 @@ import (
 // remember states values as the SDKs' Memory does. Several are a list.
 func (s *site) remember(agent, subject, predicate, source string, values ...assertion.ObjectValue) (first assertion.Hash) {
 	s.t.Helper()
+	now := uint64(time.Now().Unix()) // a list has one date
 	for _, value := range slices.Backward(values) {
 		metadata := map[string]string{"source": source, "agent": claimtest.Agent(agent).Short()}
 		if len(values) > 1 {
 			metadata[assertion.MetaList] = "one"
 		}
-		first = s.state(agent, draft(subject, predicate, value, source).Metadata(metadata))
+		first = s.state(agent, draft(subject, predicate, value, source).Metadata(metadata).At(now))
 	}
 	return first
 }

@@ -306,11 +306,12 @@ test("the button counts what is stored where stemectl has imported a claim that 
     promisify(execFile)(program("stemectl"), [...args, "--url", own.url], { env });
   const path = join(folder, "bars.csv");
   writeFileSync(path, "shop,seats\nBar A,1\nBar B,2\n");
-  await stemectl("assert", "Bar A", "seats", "1", "--source", "Bars");
+  // With one date, both commands make the same claim.
+  await stemectl("assert", "Bar A", "seats", "1", "--source", "Bars", "--timestamp", "2020");
   await stemectl(
     "import",
     path,
-    ..."--source Bars --subject-column shop --value-columns seats --object-type auto".split(" "),
+    ..."--source Bars --subject-column shop --value-columns seats --object-type auto --timestamp 2020".split(" "),
   );
 
   const visitor = await Visitor.arrive(t, browser, own.url);

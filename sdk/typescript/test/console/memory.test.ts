@@ -56,8 +56,8 @@ test("tasks: see what my agent knows, then correct and forget a memory", async (
   await row("room").getByText("Correct", { exact: true }).press("Enter");
   await owner.fill({ value: "314" });
   await owner.follow("Save the correction");
-  assert.match(await recall("Mara room"), /314/);
-  assert.doesNotMatch(await recall("Mara room"), /312/);
+  assert.match(await recall("Mara room"), /\b314\b/);
+  assert.doesNotMatch(await recall("Mara room"), /\b312\b/);
 
   await owner.follow("Conversations");
   await owner.audit();
