@@ -211,9 +211,11 @@ func (w *write) foresee(c *conditionalWrite) error {
 			return err
 		}
 
-		if err := w.findSigners(r, c.claims); err != nil {
+		signers, err := findSigners(r, &w.Request, c.claims)
+		if err != nil {
 			return err
 		}
+		w.signers = signers
 
 		next := writecheck.Write{Index: r.Index() + 1, Standing: w.Standing}
 		for i, claim := range c.claims {

@@ -29,20 +29,20 @@ type signerFindings struct {
 // replaces reports whether a claim is a set or an unset, is a cell of an imported table, or has a condition. An import
 // of an export repeats what was written elsewhere, and says so by asking for no hints. A stage may withdraw the values in
 // its way, as a take-over does, so it is checked only if it says that it has cells.
-func (w *write) replaces(claim *assertion.Assertion) bool {
-	if w.UnchangedSince != nil {
+func (req *Request) replaces(claim *assertion.Assertion) bool {
+	if req.UnchangedSince != nil {
 		return true
 	}
 
-	if w.NoHints || w.Staged && !w.Cells {
+	if req.NoHints || req.Staged && !req.Cells {
 		return false
 	}
-	return w.isComplete(claim) && !claim.Qualifiers().Denies
+	return req.isComplete(claim) && !claim.Qualifiers().Denies
 }
 
 // isComplete reports whether a claim is checked as all that its signer says on the question. An imported cell is.
-func (w *write) isComplete(claim *assertion.Assertion) bool {
-	return w.Cells || claim.Complete()
+func (req *Request) isComplete(claim *assertion.Assertion) bool {
+	return req.Cells || claim.Complete()
 }
 
 // checkSigners fills in w.signers for a write without a condition. This node's own state suffices to let a claim
@@ -56,7 +56,10 @@ func (w *write) checkSigners(claims ...*assertion.Assertion) error {
 	ctx := trace.ContextWithSpan(w.waitContext(), tracing.None()) // a local view is no step of a write
 	find := func(level cluster.Level) error {
 		options := query.Options{Consistency: cluster.Consistency{Level: level}, At: w.config.Now(), Scope: w.scope()}
-		return w.config.Engine.With(ctx, options, func(r query.Reader) error { return w.findSigners(r, claims) })
+		return w.config.Engine.With(ctx, options, func(r query.Reader) (err error) {
+			w.signers, err = findSigners(r, &w.Request, claims)
+			return err
+		})
 	}
 
 	err := find(cluster.Local)
@@ -70,40 +73,36 @@ func (w *write) checkSigners(claims ...*assertion.Assertion) error {
 	return find(cluster.Linearizable)
 }
 
-// findSigners fills in w.signers from one state.
-func (w *write) findSigners(r query.Reader, claims []*assertion.Assertion) (err error) {
-	w.signers = signerFindings{}
-	check := writecheck.SignerCheck{Reader: r, Imported: w.Cells, Staged: w.Staged}
+// findSigners checks the claims of a request against one state.
+func findSigners(r query.Reader, req *Request, claims []*assertion.Assertion) (found signerFindings, err error) {
+	check := writecheck.SignerCheck{Reader: r, Imported: req.Cells, Staged: req.Staged}
 
 	var access writecheck.Access
 	var last *assertion.Assertion
 	for _, claim := range claims {
-		if !w.replaces(claim) {
+		if !req.replaces(claim) {
 			continue
 		}
 
 		if last == nil || !isSameList(last, claim) {
 			access, err = check.Access(claim)
 			if err != nil {
-				return err
+				return signerFindings{}, err
 			}
 		}
 		last = claim
 		if access.First {
-			w.noteFirst(r, claim, access)
+			found.noteFirst(r, req, claim, access)
 		}
 	}
-	return nil
+	return found, nil
 }
 
 // CountKept says how many cells of a plain import would be refused in a state, because another signer is in their way.
 // It reads only the agents of their signatures.
 func CountKept(r query.Reader, cells []*assertion.Assertion) (int, error) {
-	var w write
-	w.Cells = true
-
-	err := w.findSigners(r, cells)
-	return len(w.signers.refusals), err
+	found, err := findSigners(r, &Request{Cells: true}, cells)
+	return len(found.refusals), err
 }
 
 // isSameList reports whether two claims are values of one list, which is stored or refused as a whole.
@@ -112,8 +111,7 @@ func isSameList(a, b *assertion.Assertion) bool {
 		a.List() != "" && a.List() == b.List() && slices.Equal(assertion.Signers(a), assertion.Signers(b))
 }
 
-func (w *write) noteFirst(r query.Reader, claim *assertion.Assertion, access writecheck.Access) {
-	found := &w.signers
+func (found *signerFindings) noteFirst(r query.Reader, req *Request, claim *assertion.Assertion, access writecheck.Access) {
 	if found.firsts == nil {
 		found.firsts, found.refusals = map[*assertion.Assertion]*assertion.FirstValue{}, map[*assertion.Assertion]*v1.WhyNot{}
 	}
@@ -121,13 +119,13 @@ func (w *write) noteFirst(r query.Reader, claim *assertion.Assertion, access wri
 	if access.Refusal != nil {
 		found.refusals[claim] = access.Refusal
 	}
-	if w.Cells && w.UnchangedSince == nil { // nearly every cell is a first value, and the log's check would slow every node down
+	if req.Cells && req.UnchangedSince == nil { // nearly every cell is a first value, and the log's check would slow every node down
 		return
 	}
-	found.firsts[claim] = &assertion.FirstValue{Checked: r.Index(), Scope: w.scope()}
+	found.firsts[claim] = &assertion.FirstValue{Checked: r.Index(), Scope: r.Scope}
 
 	q := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
-	if since := w.UnchangedSince; since != nil && *since > 0 && access.UnsetAt > *since && !slices.Contains(found.handedOver, q) {
+	if since := req.UnchangedSince; since != nil && *since > 0 && access.UnsetAt > *since && !slices.Contains(found.handedOver, q) {
 		found.handedOver = append(found.handedOver, q)
 	}
 }

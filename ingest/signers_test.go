@@ -118,6 +118,28 @@ func TestAnImportedCellIsRefusedWhereASetIs(t *testing.T) {
 	}
 }
 
+func TestCountKeptCountsTheCellsThatTheNodeRefuses(t *testing.T) {
+	f := newFixture(t).holds(sets("bob", "sky", "grey", forShop), sets("ann", "sea", "grey", forShop), says("bob", "sand", "grey", forShop))
+	var cells []*assertion.Assertion
+	for _, subject := range []string{"sky", "sea", "sand", "grass"} {
+		cells = append(cells, says("ann", subject, "blue", forShop))
+	}
+
+	var kept int
+	f.must(query.New(f.openForQuery, nil, nil).With(t.Context(), query.Options{At: now}, func(r query.Reader) (err error) {
+		kept, err = ingest.CountKept(r, cells)
+		return err
+	}))
+
+	answer, err := f.AssertBatch(t.Context(), ingest.Request{Import: assertion.NewStageID().String(), Cells: true}, lines(t, cells...))
+	f.must(err)
+
+	refused := slices.DeleteFunc(answer.Results, func(r v1.BatchResult) bool { return r.Code != v1.CodeOtherSigner })
+	if kept != 1 || len(refused) != 1 {
+		t.Errorf("it counts %d, and %d are refused; want 1", kept, len(refused))
+	}
+}
+
 func TestAnImportedCellIsRefusedUnderEveryName(t *testing.T) {
 	named := func(a *assertion.Assertion) { a.Predicate = "hue" }
 	f := newFixture(t).holds(sets("bob", "sky", "grey", forShop), &assertion.Alias{Name: "heaven", Canonical: "sky"},
