@@ -91,6 +91,8 @@ type RulePreview struct {
 	// Examples are some of these answers, changed values first. An offer has at most 10, and those that
 	// were asked for share 1,000.
 	Examples []RuleExample `json:"examples"`
+	// Digest stands for all the counted answers, before and after. It differs if any of them does, listed or not.
+	Digest string `json:"digest,omitempty"`
 }
 
 // RuleExample is an answer in words, before and after a rule is accepted.

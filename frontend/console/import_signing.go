@@ -88,13 +88,20 @@ func prepareImport(v *visit, view importView) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	toSign, err := keys.Prepare(v.ctx, view.Plan, v.importOptions(view.Form))
+
+	options := v.importOptions(view.Form)
+	changes := collectChanges(options)
+	toSign, err := keys.Prepare(v.ctx, view.Plan, options)
 	switch {
 	case errors.Is(err, importer.ErrQuota):
 		return nil, &refusal{http.StatusTooManyRequests, "Nothing was stored, because " + err.Error()}
 	case errors.Is(err, importer.ErrNoEdition):
 		return nil, &refusal{http.StatusConflict, "Nothing was stored, because " + view.Form.Worded(obstacle(err))}
 	case err != nil:
+		return nil, err
+	}
+
+	if err := changes.check(view.Form); err != nil {
 		return nil, err
 	}
 	return v.sendJSON(preparedImport{toSign, resolvedTimes(view.Form, view.Plan.GivenMapping())})

@@ -23,8 +23,8 @@ const (
 	guessField   = "guess"
 )
 
-// unrecordedFields are no part of the state. Every request has them, whatever the preview shows.
-var unrecordedFields = []string{stateField, seenField, "keys", "modified", "modified_before", "next_of", "vouch"}
+// unrecordedFields are no part of the state. Each request brings its own, and none is a choice to keep.
+var unrecordedFields = []string{stateField, seenField, changesField, "keys", "modified", "modified_before", "next_of", "vouch"}
 
 // Browsers and multipart readers disagree about quotes and backslashes in the name of a field.
 var (

@@ -52,7 +52,9 @@ type importView struct {
 	// Edition is what the file would change as an edition. Obstacle says why it cannot be one yet.
 	Edition  *importer.EditionReport
 	Obstacle string
-	Notes    []string
+	// Changes is the digest of all that the Edition would change.
+	Changes string
+	Notes   []string
 	// Losses say what would be left out or replaced.
 	Losses []string
 	// Forbidden counts the claims that the API key may not write, and Kept the others that the node would refuse for their signer.
@@ -333,8 +335,10 @@ func (v *visit) advise(view *importView) error {
 func (v *visit) compareEdition(view *importView, keys *importer.Remote) error {
 	options := v.importOptions(view.Form)
 	options.Warned = func(note string) { view.Notes = noteOnce(view.Notes, note) }
+	changes := collectChanges(options)
+
 	summary, err := keys.Preview(v.ctx, view.Plan, options)
-	view.Edition = summary.Edition
+	view.Edition, view.Changes = summary.Edition, changes.digest()
 	if errors.Is(err, importer.ErrNoEdition) || errors.Is(err, importer.ErrQuota) {
 		view.Obstacle, err = obstacle(err), nil
 	}

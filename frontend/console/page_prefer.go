@@ -201,7 +201,7 @@ func preferAlways(v *visit, form url.Values) error {
 	return nil
 }
 
-// checkPreviewedRules is checkEffects for the ticked predicates. The rules of one preview share its rows, so it asks
+// checkPreviewedRules is checkEffects for the ticked predicates. The rules of one preview share its limit, so it asks
 // for all that the page has shown.
 func (v *visit) checkPreviewedRules(form url.Values, source assertion.Hash, ticked []string) error {
 	var previewed []string

@@ -3,7 +3,6 @@ package console
 import (
 	"fmt"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -25,14 +24,9 @@ func (o ruleOffer) Changes() int { return o.Preview.Changes + o.Preview.Ties + o
 
 func (o ruleOffer) name() string { return o.Lens + o.Predicate }
 
-// Shown stands in the form for what the preview shows: its count, a digest of its rows, and the rule's name.
+// Shown stands in the form for the preview: its count, the digest of all its rows, and the rule's name.
 func (o ruleOffer) Shown() string {
-	var rows []string
-	for _, e := range o.Preview.Examples {
-		rows = append(rows, digest(e.Subject, e.Predicate, e.Before, e.After))
-	}
-	slices.Sort(rows)
-	return fmt.Sprintf("%d %s %s", o.Changes(), digest(rows...), o.name())
+	return fmt.Sprintf("%d %s %s", o.Changes(), o.Preview.Digest, o.name())
 }
 
 // shownRule is what a form has of a ruleOffer.

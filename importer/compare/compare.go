@@ -52,6 +52,8 @@ type Options struct {
 	// OnClaim, if set, hears each claim of the file with the hash under which it will count. For an
 	// unchanged claim, that is the hash of the stored one.
 	OnClaim func(claim *assertion.Assertion, hash assertion.Hash)
+	// OnChange, if set, hears every change, of which a Report lists only the first.
+	OnChange func(Change)
 	// Amendments is a digest of all that mapping.Plan.Amend depends on. A Memo holds only for the same digest.
 	Amendments assertion.Hash
 }
@@ -409,6 +411,9 @@ func (c *comparer) count(s *source, key cellKey, change *cellChange) {
 	*ofFile++
 	if *ofFile <= ListedChanges {
 		report.Changes = append(report.Changes, change.describe(s.Name, key))
+	}
+	if c.OnChange != nil {
+		c.OnChange(change.describe(s.Name, key))
 	}
 }
 

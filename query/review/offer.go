@@ -1,7 +1,12 @@
 package review
 
 import (
+	"crypto/subtle"
+	"encoding/hex"
+	"fmt"
 	"slices"
+
+	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -133,6 +138,7 @@ func addPreview(r query.Reader, o *v1.RuleOffer, disputes []assertion.Question, 
 	}
 	p := &v1.RulePreview{Truncated: !complete || len(questions) > most}
 	var changed, others []v1.RuleExample
+	var digest rowsDigest
 	for _, q := range paging.First(questions, most) {
 		before, after, err := beforeAndAfter(r, q, described[q.Predicate])
 		if err != nil {
@@ -146,10 +152,23 @@ func addPreview(r query.Reader, o *v1.RuleOffer, disputes []assertion.Question, 
 			p.Ties, others = p.Ties+1, paging.First(append(others, e), examples)
 		case after.Verdict != lens.Tied && e.Before != e.After:
 			p.Respelt, others = p.Respelt+1, paging.First(append(others, e), examples)
+		default:
+			continue
 		}
+		digest.add(e)
 	}
+
+	p.Digest = hex.EncodeToString(digest[:])
 	p.Examples, o.Preview = paging.First(append(append([]v1.RuleExample{}, changed...), others...), examples), p
 	return min(len(questions), most), nil
+}
+
+// rowsDigest stands for the rows of a preview. Their order does not matter, since it depends on which are in dispute.
+type rowsDigest [16]byte
+
+func (d *rowsDigest) add(e v1.RuleExample) {
+	row := blake3.Sum256(fmt.Appendf(nil, "%q %q %q %q", e.Subject, e.Predicate, e.Before, e.After))
+	subtle.XORBytes(d[:], d[:], row[:len(d)])
 }
 
 // withStated adds the questions on which a source has a claim, as long as there are no more than most.

@@ -214,6 +214,28 @@ func TestAnOfferChangesWhatItsPreviewSays(t *testing.T) {
 	}
 }
 
+func TestThePreviewsDigestCoversTheRowsThatItDoesNotList(t *testing.T) {
+	d := newDesk(t)
+	d.outvoted("s", 6+maxExamples)
+	for i := range 5 {
+		d.settle(fmt.Sprint("s", i), "p", "new")
+	}
+	preview := func() *v1.RulePreview { return offered(d.report(), "prefer a for p").Preview }
+	first := preview()
+
+	d.state("a: calm p x", "b: silent p x", "c: silent p y")
+	if got := preview(); got.Digest != first.Digest {
+		t.Errorf("answers that the rule leaves alone have changed the digest: %s", querytest.AsJSON(got))
+	}
+
+	d.state("d: s9 p new", "e: s9 p new") // the last row goes
+	d.outvoted("t", 1)
+	got := preview()
+	if got.Changes != first.Changes || !slices.Equal(got.Examples, first.Examples) || got.Digest == first.Digest {
+		t.Errorf("want only another digest:\n%s\n%s", querytest.AsJSON(first), querytest.AsJSON(got))
+	}
+}
+
 func TestAnOfferLeavesTheOtherRuleAlone(t *testing.T) {
 	d := newDesk(t)
 	d.Gates()

@@ -7,6 +7,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/mapping"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
@@ -34,6 +36,55 @@ func TestARuleIsNotMadeIfItWouldChangeOtherAnswersThanItsPreview(t *testing.T) {
 	s.dispute("another drug")
 	again := old.submit("Make it a standing rule").status(http.StatusConflict).shows("would make other changes by now", "would change 1 answer today")
 	again.submit("Make it a standing rule").shows("The rule is saved")
+}
+
+func TestAnOfferIsNotAcceptedIfARowThatItDoesNotListHasChanged(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	outvote := func(from, to int) {
+		for source, capital := range map[string]string{"gazetteer": "Newtown", "blog": "Oldtown", "wiki": "Oldtown"} {
+			var claims []*client.ClaimBuilder
+			for i := from; i < to; i++ {
+				claims = append(claims, draft(fmt.Sprintf("land%02d", i), "capital", assertion.Text(capital), source).At(year2020))
+			}
+			s.stateAll(source, claims)
+		}
+	}
+	settle := func(i int) {
+		s.must(s.api.Settle(t.Context(), &assertion.Settlement{Subject: fmt.Sprintf("land%02d", i), Predicate: "capital", Value: new(assertion.Text("Newtown")), Reason: "Checked"}))
+	}
+
+	outvote(0, 16)
+	for i := range 5 {
+		settle(i)
+	}
+	old := s.signIn(rootKey).open("/console/rules").shows("11 answers would change", "land14").lacks("land15")
+
+	settle(15)
+	outvote(16, 17)
+	again := old.submit("Accept this rule").status(http.StatusConflict).shows("would make other changes by now", "11 answers would change")
+	again.submit("Accept this rule").status(http.StatusOK)
+}
+
+func TestAnEditionIsNotSignedIfItWouldChangeOtherCellsThanItsPreview(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	keys := importFile(t, s, "id,v\na,1\nb,1\n", mapping.Mapping{Source: "list", SubjectColumn: "id", ValueColumns: []string{"v"}}, importer.Options{})
+	a, b := s.answers("a", "v", "1 single_source"), s.answers("b", "v", "1 single_source")
+	supersede := func(claim assertion.Hash, how assertion.SupersessionType, at uint64) {
+		record := &assertion.Supersession{Superseded: claim, Type: how, Reason: "Checked", Timestamp: at}
+		record.Sign(claimtest.Key("ada"))
+		s.must(s.api.Supersede(t.Context(), record))
+	}
+
+	supersede(a, assertion.Retracts, year2020)
+	p := s.signIn(rootKey).chooseFile("id,v\na,2\nb,2\n", "next_of", "list", "keys", keys).wouldSign(2)
+	p.shows("1 added", "1 changed")
+
+	supersede(a, assertion.Restores, year2020+1)
+	supersede(b, assertion.Retracts, year2020)
+	p.post("/console/import/prepare", p.fields()).status(http.StatusConflict).shows("would make other changes by now")
+	p.set().wouldSign(2).shows("1 added", "1 changed")
 }
 
 func TestARuleCanBeMadeForSomeOfThePreviewedPredicates(t *testing.T) {

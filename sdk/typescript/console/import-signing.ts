@@ -168,9 +168,13 @@ function keepJournal(name: string | undefined, journal: unknown): void {
   if (name) localStorage.setItem(JOURNALS, JSON.stringify({ ...journals(), [name]: journal }));
 }
 
+/** The node has refused a request because of what is stored by now. */
+export class Conflict extends Error {}
+
 export async function post(path: string, body: FormData | URLSearchParams): Promise<Response> {
   const response = await fetch(path, { method: "POST", body });
   if (response.status === 401) throw new Error("your session has ended; sign in again in another tab, then try again");
+  if (response.status === 409) throw new Conflict(problemOn(await pageOf(response)).message);
   if (!response.ok) throw problemOn(await pageOf(response));
   return response;
 }

@@ -2,7 +2,7 @@
 // of them carries the file, and a hidden field with the state of the form (frontend/console/import_state.go).
 import type { Key } from "stemedb";
 import { all, say, sayProblem, sentence } from "./dom.js";
-import { ImportKeys, pageOf, post, problemOn, type Summary } from "./import-signing.js";
+import { Conflict, ImportKeys, pageOf, post, problemOn, type Summary } from "./import-signing.js";
 import { currentKey } from "./key.js";
 import { patch } from "./patch.js";
 import { withKey } from "./session.js";
@@ -193,10 +193,21 @@ class ImportPage {
       this.#progress?.toggleAttribute("hidden", !importing);
       this.#progress?.removeAttribute("value");
     };
+
+    let outdated = "";
+    const write = (key: Key) =>
+      this.#import(key, body).catch((error) => {
+        if (!(error instanceof Conflict)) throw error;
+        outdated = sentence(error);
+      });
     setImporting(true);
-    const retry = () => startButton()?.click();
-    await withKey(this.#output, (key) => this.#import(key, body), retry);
+    await withKey(this.#output, write, () => startButton()?.click());
     setImporting(false);
+
+    if (outdated) {
+      this.#preview({ newFile: false });
+      if (await this.#previewed) sayProblem(this.#output, outdated);
+    }
     startButton()?.focus();
   }
 

@@ -5987,6 +5987,8 @@ export interface components {
         RulePreview: {
             /** @description Counts the answers that would get another value. As in a table, the value of a tie is its first. */
             changes: number;
+            /** @description Stands for all the counted answers, before and after. It differs if any of them does, listed or not. */
+            digest?: string;
             /** @description Some of these answers, changed values first. An offer has at most 10, and those that were asked for share 1,000. */
             examples: components["schemas"]["RuleExample"][];
             /** @description Counts the other answers that would keep their value, but spell it differently. */

@@ -751,6 +751,7 @@ class RulePreview(TypedDict):
     respelt: int
     truncated: NotRequired[bool]
     examples: list[RuleExample]
+    digest: NotRequired[str]
 
 
 class RuleScore(TypedDict):

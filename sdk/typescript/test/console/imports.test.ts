@@ -116,6 +116,28 @@ test("an edition is previewed, guarded, completed after an interruption, and und
   assert.equal(await depths(), "11 12 13 ");
 });
 
+test("an edition whose preview is stale is shown anew, and signed at the next click", async (t) => {
+  const visitor = await site.visitor(t);
+  visitor.tolerated = /409/;
+  await visitor.makeKey();
+  await choose(visitor, "first.csv", "ford,source,depth\nF1,walker,1\nF2,walker,2\n");
+  await sign(visitor, "2 created");
+  await choose(visitor, "second.csv", "ford,source,depth\nF1,walker,11\nF2,walker,22\n");
+  await visitor.page.getByLabel("Replace the previous edition").check();
+  await visitor.sees("#edition", /0 added\s*2 changed/);
+
+  const colleague = await site.visitor(t);
+  await colleague.makeKey();
+  const [claim] = (await site.db.query({ subject: "F2" })).assertions;
+  await colleague.open(`/console/claim/${claim?.hash}`);
+  await colleague.submit("Retract…", { reason: "Bridged" });
+
+  await sign(visitor, "would make other changes by now");
+  await visitor.sees("#edition", /1 added\s*1 changed/);
+  assert.deepEqual(await site.values("F1"), [1]);
+  await sign(visitor, "2 created");
+});
+
 test("an edition keeps the class of its source, and asks about a file that is cut off", async (t) => {
   const visitor = await site.visitor(t, { access: { role: "write" } });
   const { page } = visitor;
