@@ -19,7 +19,8 @@
 //   - A form carries the log index that its page has shown, and stores nothing if what it is about has changed since.
 //     Sent again, to any node, it stores nothing and reports success (form.go).
 //   - The import form holds its state in one field. A choice stays until the visitor changes it (import_state.go).
-//   - A rule's preview counts every answer that would read differently, and is stale once its rows differ (rule_offers.go).
+//   - A rule's preview counts every answer that would read differently, and is stale once any of its rows differs,
+//     listed or not (rule_offers.go). So is that of an edition (import_changes.go), and of forgetting a passage (memory_forget.go).
 //   - One gesture is one action: no button takes the second click of a double click, or a key that repeats (static/gestures.js).
 //   - A refused form or filter comes back with what was typed (form_refused.go), and with advice that a visitor can
 //     follow (problem_words.go).

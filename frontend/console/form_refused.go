@@ -171,7 +171,7 @@ func typedTexts(form url.Values) []string {
 }
 
 // stateFields are the hidden fields that say what a form's page has shown. The others say what the form is about.
-var stateFields = []string{seenField, "shown", "last_decision", "place", "back", "from"}
+var stateFields = []string{seenField, effectsField, "shown", "last_decision", "place", "back", "from"}
 
 // refill puts what was typed back into the form, and opens it. If the page has no such form, its banner keeps the texts.
 func (f *refusedForm) refill(page []byte) []byte {

@@ -4,18 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/memory/memories"
-	"github.com/stemedb/stemedb/frontend/presentation/eventtext"
 	"github.com/stemedb/stemedb/internal/text/display"
-	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 const (
@@ -63,6 +59,9 @@ type memoryRow struct {
 	Shown string
 	// Back is where its forms return to, or empty if the visitor may not change it.
 	Back string
+	// AskToForget is the address that shows the form to forget a passage. Forgetting is set on that page instead.
+	AskToForget string
+	Forgetting  *forgetPreview
 }
 
 func (v *visit) memoryList(limit int) *memories.List {
@@ -171,7 +170,10 @@ func (v *visit) memoryRows(claims []v1.Assertion, scope *string) (rows []memoryR
 		}
 		// A form that has just failed for want of a leader stays, with what was typed.
 		if v.Admin() && (!v.Leaderless || v.Refused().isAbout(c.Hash)) {
-			row.Back, row.Shown = v.With(), shownAnswer(a.Answer)
+			row.Back, row.Shown = v.With(forgetParam, ""), shownAnswer(a.Answer)
+		}
+		if err := v.offerToForget(&row); err != nil {
+			return nil, err
 		}
 		rows = append(rows, row)
 	}
@@ -264,52 +266,6 @@ func (v *visit) editorName() string {
 		return "the owner"
 	}
 	return cmp.Or(v.Key.Name, v.Key.ID)
-}
-
-func forgetMemory(ctx context.Context, v *visit, e *memories.Editor, form url.Values) (string, error) {
-	done, err := e.Forget(ctx, form.Has("earlier"))
-	if err != nil {
-		return "", err
-	}
-
-	notice := "forget"
-	if done.SaidElsewhere {
-		notice = "forget-elsewhere"
-	}
-	return withDetail(withDetail(notice, v.nameFacts("Forgotten with it", done.Dropped)), v.nameFacts("Counting again", done.Restored)), nil
-}
-
-// nameFacts lists the first of some claims after a heading, in few enough bytes for a notice. It is empty if there are none.
-func (v *visit) nameFacts(heading string, claims []assertion.Hash) string {
-	const mostReads, mostBytes = 10, 700
-
-	var named []string
-	more, size := max(len(claims)-mostReads, 0), 0
-	for _, hash := range first(mostReads, claims) {
-		claim, err := v.api.Get(v.ctx, hash, v.consistency())
-		if err != nil { // the change is stored all the same
-			more++
-			continue
-		}
-
-		subject := strings.TrimPrefix(claim.Subject, memories.ScopeOf(claim.Subject))
-		fact := fmt.Sprintf("%s · %s “%s”", clip(30, subject), clip(30, words(claim.Predicate)), clip(50, eventtext.ClaimValue(&claim.Assertion)))
-		switch {
-		case assertion.IsPassage(claim.Predicate) || slices.Contains(named, fact):
-		case size+len(fact) > mostBytes:
-			more++
-		default:
-			named, size = append(named, fact), size+len(fact)
-		}
-	}
-
-	if more > 0 {
-		named = append(named, count(more, "other claim"))
-	}
-	if len(named) == 0 {
-		return ""
-	}
-	return heading + ": " + series.Join(named, "and") + "."
 }
 
 func correctMemory(ctx context.Context, _ *visit, e *memories.Editor, form url.Values) (string, error) {

@@ -103,6 +103,28 @@ func TestCorrectingAndForgettingChangeWhatAgentsRecall(t *testing.T) {
 	}
 }
 
+func TestForgettingATextNamesItsFactsBeforehand(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	passages := s.chat(client.InScope(t.Context(), "ann/"), `[{"subject":"me","predicate":"city","action":"add","value":"Graz","quote":"I live in Graz"},
+		{"subject":"me","predicate":"city","action":"update","value":"Porto","quote":"moved to Porto"},
+		{"subject":"me","predicate":"pet","action":"add","value":"cat","quote":"with my cat"}]`, "I live in Graz.", "I moved to Porto with my cat.")
+	b := s.signIn(rootKey)
+
+	const texts = "/console/memory?scope=ann&only=texts"
+	b.open(texts).shows("Forget").lacks("Would go", "Forget it")
+	old := b.open(texts+"&forget="+passages[1].String()).
+		shows("Would go with it:", "city “Porto”", "pet “cat”", "Would count again: me · city “Graz”.")
+	b.edit("forget", s.answers("ann/me", "pet", "cat single_source"), "")
+
+	again := old.press("Forget it").status(http.StatusConflict).shows("would affect other facts by now", "Would go with it: me · city “Porto”.")
+	s.answers("ann/me", "city", "Porto single_source")
+	for range 2 {
+		again.press("Forget it").shows("The memory is forgotten")
+	}
+	s.answers("ann/me", "city", "Graz single_source")
+}
+
 func (b *browser) editTexts() {
 	ann := client.InScope(b.t.Context(), "ann/")
 	history := []any{"I live in Graz and own a cat.", "I moved to Porto in May.", "My job is nursing."}
@@ -124,7 +146,7 @@ func (b *browser) editTexts() {
 		b.t.Errorf("resending the history stores %d passages again", len(again))
 	}
 	b.open("/console/memory?find=Graz").shows("No memory matches")
-	b.open("/console/memory?find=Linz").shows("I live in Linz").press("Forget it").shows("is forgotten")
+	b.open("/console/memory?find=Linz").shows("I live in Linz").click("Forget").press("Forget it").shows("is forgotten")
 	b.answers("ann/me", "pet", "none")
 	b.open("/console/memory?only=texts&scope=ann").shows("nursing").lacks("Linz")
 }

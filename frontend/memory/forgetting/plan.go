@@ -103,6 +103,16 @@ func (p *Plan) add(page *v1.ForgetResponse) {
 	p.Texts = slices.Compact(p.Texts)
 }
 
+// Returning are the claims that a forgotten text has outdated, and that are to count again.
+func (p *Plan) Returning() (claims []assertion.Hash) {
+	for _, s := range p.steps {
+		if s.how != assertion.Retracts {
+			claims = append(claims, s.claim)
+		}
+	}
+	return claims
+}
+
 // Done is how far CarryOut has come.
 type Done struct {
 	// Retracted counts the first of Plan.Claims.

@@ -60,9 +60,7 @@ func (e *Editor) Forget(ctx context.Context, earlierToo bool) (done Forgetting, 
 			return done, err
 		}
 
-		if request.Passage != nil {
-			done.Dropped = append(done.Dropped, slices.DeleteFunc(slices.Clone(plan.Claims), func(h assertion.Hash) bool { return h == *request.Passage })...)
-		}
+		done.Dropped = append(done.Dropped, goingWith(request.Passage, plan)...)
 		done.Restored = append(done.Restored, carried.Restored...)
 		done.SaidElsewhere = done.SaidElsewhere || len(plan.Texts) > 0
 		others = append(others, plan.Others...)
@@ -78,6 +76,31 @@ func (e *Editor) Forget(ctx context.Context, earlierToo bool) (done Forgetting, 
 	stays := func(o v1.StillStated) bool { return !slices.Contains(retracted, o.Hash) }
 	done.SaidElsewhere = done.SaidElsewhere || slices.ContainsFunc(others, stays)
 	return done, nil
+}
+
+// Foresee returns the claims that would go with the memory, and those that would count again. It changes nothing.
+func (e *Editor) Foresee(ctx context.Context) (dropped, restored []assertion.Hash, _ error) {
+	requests, err := e.requests(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	for _, request := range requests {
+		plan, err := forgetting.Prepare(ctx, e.api, "", request)
+		if err != nil {
+			return nil, nil, err
+		}
+		dropped, restored = append(dropped, goingWith(request.Passage, plan)...), append(restored, plan.Returning()...)
+	}
+	return dropped, restored, nil
+}
+
+// goingWith returns the other claims that a plan retracts with a passage. Without a passage, there are none.
+func goingWith(passage *assertion.Hash, plan *forgetting.Plan) []assertion.Hash {
+	if passage == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(plan.Claims), func(h assertion.Hash) bool { return h == *passage })
 }
 
 // previousValues returns a request to forget each value that the answer lists as an earlier one.

@@ -61,7 +61,8 @@ test("tasks: see what my agent knows, then correct and forget a memory", async (
 
   await owner.follow("Conversations");
   await owner.audit();
-  await owner.click(row("quiet floor").getByText("Forget", { exact: true }));
+  await owner.follow(row("quiet floor").getByText("Forget", { exact: true }));
+  await owner.audit();
   await owner.follow("Forget it");
   assert.equal(await row("quiet floor").count(), 0);
   assert.doesNotMatch(await recall("quiet floor"), /quiet/);
