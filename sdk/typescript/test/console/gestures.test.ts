@@ -1,5 +1,5 @@
-// One gesture is one action. Two nodes have the same data. On one, each kind of button that stores is clicked once, and
-// on the other it is double-clicked where it stands. Both must then have stored the same.
+// One gesture is one action. Two nodes have the same data. On one, each kind of button that posts is clicked once, and
+// on the other it is double-clicked where it stands. Both must then have got the same forms, and have stored the same.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { Memory, sourceHash } from "stemedb";
 import { launchChromium } from "../support/chromium.js";
 import { Cluster } from "../support/cluster.js";
 import { REPOSITORY } from "../support/paths.js";
-import { temporaryFolder } from "../support/system.js";
+import { serve, temporaryFolder } from "../support/system.js";
 import { waitFor } from "../support/wait.js";
 import { PREDICATE, Site, SPAM } from "./site.js";
 import { loadTowns } from "./towns.js";
@@ -19,14 +19,67 @@ import type { Visitor } from "./visitor.js";
 /** The times from the first click to a second one. One gesture has all three, which saves loading each page again. */
 const GAPS_MS = [100, 250, 480];
 
-/** Routes without such a button: those that take a file or serve a script, and those of sessions. */
-const NOT_CLICKED = /^\/console\/(import(\/|$)|check|link|sign-)|undo-steps$/;
+/** The script posts undo-steps in place of its form's route, and a link is for `stemectl console`. */
+const NOT_POSTED = ["/console/imports/{hash}/undo-import", "/console/link"];
+
+const SIGN_OUT = "/console/sign-out Sign";
 
 /** These take away what other buttons are about, so they come last, in this order. */
-const LAST = ["/prefer ", "/prefer-always", "/accept-rule", "/seen", "/forget", "/retract-source", "/undo-import"];
+const LAST = [
+  ...["/prefer ", "/prefer-always", "/accept-rule", "/seen", "/forget", "/retract-source", "/undo-import"],
+  ...[SIGN_OUT, "/sign-in"],
+];
+
+/** How to press a kind of button. */
+interface Recipe {
+  /** It is pressed on the first of these that still has it. */
+  pages: string[];
+  /** Gives the form what words cannot stand in for. */
+  fill?(visitor: Visitor, site: Site): Promise<unknown>;
+  /** Begins to wait for the end of what the script does without loading a page. */
+  outcome?(visitor: Visitor): Promise<unknown>;
+  /** The kind of button that a second click hits at worst, if that is another. */
+  next?: string;
+}
+
+/** The forms that need a file or a secret, and those of the session. Their pages do not poll, which needs a session. */
+const RECIPES: Record<string, Recipe> = {
+  "/console/import Sign": {
+    pages: ["/console/import"],
+    fill: chooseTable,
+    outcome: (visitor) => visitor.sees("output", /^2 created/),
+  },
+  "/console/import/refused Download": {
+    pages: ["/console/import"],
+    fill: chooseTable,
+    outcome: ({ page }) => page.waitForEvent("download"),
+  },
+  "/console/check Check": { pages: ["/console/check"], fill: chooseProof },
+  [SIGN_OUT]: { pages: ["/console/check"] },
+  "/console/sign-in Sign": {
+    pages: ["/console/sign-in?back=/console/key"],
+    fill: (visitor, { cluster }) => visitor.fill({ key: cluster.apiKey ?? "" }),
+    next: SIGN_OUT,
+  },
+};
+
+/** Chooses a table of which one cell is refused. */
+async function chooseTable({ page }: Visitor): Promise<void> {
+  const buffer = Buffer.from("lock,source,width\nUpper Lock,gauge,4\nMid Lock,gauge,5\nLower Lock,gauge,#REF!\n");
+  await page.setInputFiles("[name=file]", { name: "locks.csv", mimeType: "text/csv", buffer });
+  await page.locator("[data-import-start]:enabled").waitFor();
+}
+
+async function chooseProof({ page, origin }: Visitor): Promise<void> {
+  const proof = await page.request.get(`${origin}/console/proof?subject=Banff&predicate=seabed`);
+  await page.setInputFiles("[name=file]", { name: "proof.html", mimeType: "text/html", buffer: await proof.body() });
+}
 
 const browser = await launchChromium();
-const clusters = await Promise.all([Cluster.start({ auth: true }), Cluster.start({ auth: true })]);
+// Nobody signs in through this provider, but only a node that has one offers to end a person's sign-ins.
+const issuer = await serve({ after }, (_, response) => response.writeHead(503).end());
+const flags = [`--oidc-issuer=${issuer}`, "--oidc-client-id=c", "--oidc-client-secret=s", "--oidc-roles=qa=reviewer"];
+const clusters = await Promise.all([Cluster.start({ auth: true, flags }), Cluster.start({ auth: true, flags })]);
 after(() => Promise.all([browser.close(), ...clusters.map((cluster) => cluster.stop())]));
 const sites = clusters.map((cluster) => new Site(cluster, browser));
 
@@ -99,8 +152,9 @@ async function stored({ db }: Site): Promise<Record<string, number>> {
 
 /** Runs in a page, and gives it `storingButtons`. A button's kind is where it sends to, and the first word of its label. */
 function teachButtons(): void {
+  const submits = ":is([method=post], [data-sign]) button:not([type=button], [hidden], noscript *)";
   const storingButtons = (root: ParentNode) =>
-    [...root.querySelectorAll<HTMLButtonElement>("main :is([method=post], [data-sign]) button:not([type=button])")]
+    [...root.querySelectorAll<HTMLButtonElement>(`${submits}, [data-import-start]`)]
       .filter((button) => !/: root$|^Revoke for good: *$/.test(button.textContent)) // the test signs in with those
       .map((button) => {
         const { form } = button;
@@ -155,7 +209,7 @@ function aim(page: Page, kind: string): Promise<{ x: number; y: number } | undef
 
     button.closest("details")?.toggleAttribute("open", true);
     for (const field of button.form?.querySelectorAll<HTMLInputElement>("[required]:not([type])") ?? []) {
-      field.value = `New ${field.name}`;
+      field.value = field.name === "person" ? "lee@example.com" : `New ${field.name}`;
     }
     button.scrollIntoView({ block: "center" });
     const { left, bottom } = button.getBoundingClientRect();
@@ -182,10 +236,10 @@ async function clickTheNext(page: Page, kind: string): Promise<void> {
   await sent(page);
 }
 
-/** Clicks a kind of button on the first of some pages that still has it, and reports whether one has. */
-async function press(visitor: Visitor, kind: string, pages: string[], gapsMs: number[]): Promise<boolean> {
+/** Clicks a kind of button, unless none of its pages has it any more. */
+async function press({ visitor, site, gapsMs }: Clicker, kind: string, recipe: Recipe): Promise<void> {
   const { page } = visitor;
-  for (const address of pages) {
+  for (const address of recipe.pages) {
     // A second click that has landed on a link may still be leading away.
     await waitFor(address, () =>
       visitor.open(address).then(
@@ -193,9 +247,11 @@ async function press(visitor: Visitor, kind: string, pages: string[], gapsMs: nu
         () => false,
       ),
     );
+    await recipe.fill?.(visitor, site);
     const point = await aim(page, kind);
     if (!point) continue;
 
+    const outcome = recipe.outcome?.(visitor);
     await page.mouse.move(point.x, point.y);
     await click(page, 1);
     const clickedAt = performance.now();
@@ -204,48 +260,60 @@ async function press(visitor: Visitor, kind: string, pages: string[], gapsMs: nu
       await setTimeout(Math.max(clickedAt + gap - performance.now(), 0));
       await click(page, 2);
     }
-    await sent(page);
-    if (gapsMs.length > 0) await clickTheNext(page, kind);
-    return true;
+    await Promise.all([sent(page), outcome]);
+    if (gapsMs.length > 0) await clickTheNext(page, recipe.next ?? kind);
+    return;
   }
-  return false;
 }
 
-const routeOf = (kind: string) => kind.split(" ")[0] ?? "";
+/** Somebody who always clicks once, or always double-clicks. */
+interface Clicker {
+  site: Site;
+  visitor: Visitor;
+  gapsMs: number[];
+  /** How often their browser has posted to each route. An import or a sign-in that is sent twice may store no more. */
+  posted: Record<string, number>;
+}
 
-async function arrive(t: TestContext, site: Site): Promise<Visitor> {
+async function arrive(t: TestContext, site: Site, gapsMs: number[]): Promise<Clicker> {
   const visitor = await site.visitor(t);
   await visitor.page.addInitScript(teachButtons);
   await visitor.page.context().addCookies([{ name: "stemedb_visit", value: "1-1", url: site.cluster.url }]); // so every dispute is new
   await visitor.makeKey();
-  return visitor;
+
+  const posted: Record<string, number> = {};
+  visitor.page.on("request", (request) => {
+    const route = new URL(request.url()).pathname.replace(/[0-9a-f]{12,}/, "{hash}");
+    if (request.method() === "POST" && !route.startsWith("/console/api/")) posted[route] = (posted[route] ?? 0) + 1;
+  });
+  return { site, visitor, gapsMs, posted };
+}
+
+async function effects({ site, visitor, posted }: Clicker) {
+  const signedIn = (await visitor.page.context().cookies()).some(({ name }) => name === "stemedb_session");
+  return { stored: await stored(site), posted, signedIn };
 }
 
 test("a double click on any form stores what one click stores", async (t) => {
-  const visitors = await Promise.all(sites.map((site) => arrive(t, site)));
-  const clicked = new Set<string>();
-
-  const compare = async (kind: string, pages: (string[] | undefined)[]) => {
-    const pressed = await Promise.all(visitors.map((one, i) => press(one, kind, pages[i] ?? [], i ? GAPS_MS : [])));
-    const [once, twice] = await Promise.all(sites.map(stored));
+  const clickers = await Promise.all(sites.map((site, i) => arrive(t, site, i ? GAPS_MS : [])));
+  const compare = async (kind: string, recipeOf: (i: number) => Recipe) => {
+    await Promise.all(clickers.map((clicker, i) => press(clicker, kind, recipeOf(i))));
+    const [once, twice] = await Promise.all(clickers.map(effects));
     assert.deepEqual(twice, once, kind);
-    if (pressed.every(Boolean)) clicked.add(routeOf(kind));
+    assert.equal(once?.signedIn, kind !== SIGN_OUT, kind);
   };
 
-  await compare("/console/demo Load", [["/"], ["/"]]); // which only an empty database offers
+  await compare("/console/demo Load", () => ({ pages: ["/"] })); // which only an empty database offers
   const starts = await Promise.all(sites.map(furnish));
-  const found = await Promise.all(visitors.map(({ page }, i) => findButtons(page, starts[i] ?? [])));
+  const found = await Promise.all(clickers.map(({ visitor }, i) => findButtons(visitor.page, starts[i] ?? [])));
   const rank = (kind: string) => LAST.findIndex((route) => kind.includes(route));
-  for (const kind of Object.keys(found[0] ?? {}).sort((a, b) => rank(a) - rank(b) || a.localeCompare(b))) {
-    const pages = found.map((byKind) => byKind[kind]);
-    if (!NOT_CLICKED.test(routeOf(kind))) await compare(kind, pages);
+  for (const kind of Object.keys({ ...found[0], ...RECIPES }).sort((a, b) => rank(a) - rank(b) || a.localeCompare(b))) {
+    await compare(kind, (i) => RECIPES[kind] ?? { pages: found[i]?.[kind] ?? [] });
   }
 
   const routes = readFileSync(join(REPOSITORY, "frontend/console/console.go"), "utf8").matchAll(/"POST (\S+)":/g);
-  const missed = [...routes]
-    .map(([, route = ""]) => route)
-    .filter((route) => !clicked.has(route) && !NOT_CLICKED.test(route));
-  assert.deepEqual(missed, [], "give furnish what makes these forms appear");
+  const missed = [...routes].map(([, route = ""]) => route).filter((route) => !clickers[0]?.posted[route]);
+  assert.deepEqual(missed, NOT_POSTED, "give furnish what makes these forms appear, or add a recipe");
 });
 
 test("the rest of a gesture does nothing on a page that is still loading, and a new gesture acts at once", async (t) => {

@@ -5,7 +5,6 @@ import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { TestContext } from "node:test";
 import { promisify } from "node:util";
 
 /** The environment without the developer's own StemeDB settings. */
@@ -30,7 +29,7 @@ export async function run(command: string, args: string[], { cwd = ".", env = {}
 }
 
 /** Serves on loopback until the test ends, and returns the URL. */
-export async function serve(t: TestContext, listener: RequestListener): Promise<string> {
+export async function serve(t: { after(stop: () => void): void }, listener: RequestListener): Promise<string> {
   const server = createServer(listener).listen(0, "127.0.0.1");
   t.after(() => server.close().closeAllConnections());
   await once(server, "listening");
