@@ -77,7 +77,7 @@ type Actor struct {
 // AuditEvent records who did something administrative, and when. It names what was acted on, and holds
 // no values, reasons or secrets.
 type AuditEvent struct {
-	// ID is random. The log stores one act for each id.
+	// ID is unique. The log stores one act for each id.
 	ID string `json:"id"`
 	// At is when it was done, in Unix seconds by the clock of the node.
 	At uint64 `json:"at"`

@@ -1,6 +1,7 @@
 package exports
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -126,10 +127,11 @@ func planCatchUp(ctx context.Context, file *contents, to Cluster, o SignedOption
 	if err != nil {
 		return nil, err
 	}
-	if last.Index > 0 && file.since() > last.Index {
+	reached := cmp.Or(last.Index, last.DigestIndex) // an interrupted first import has left only its digest
+	if reached > 0 && file.since() > reached {
 		return nil, fmt.Errorf("%w: the file begins after log index %d, but the last import from its database ended at %d "+
 			"(an admin API key goes by the last import of an administrator, if there is one); import the files in between first, or export again with --since %d",
-			ErrMissesErasures, file.since(), last.Index, last.Index)
+			ErrMissesErasures, file.since(), reached, reached)
 	}
 
 	imported := last.Index

@@ -186,6 +186,8 @@ func TestNeitherAnotherKeyNorAnInterruptionHidesAnErasure(t *testing.T) {
 	}{
 		"a writer's nightly job":          {withOwn, []file{{log: a}, {log: ab}, {log: ab}, {log: abc}}},
 		"an administrator takes it over":  {withOwn, []file{{log: a}, {log: a, admin: true}, {log: ab, admin: true}, {log: abc}}},
+		"a writer stands in for a night":  {withOwn, []file{{log: a, admin: true}, {log: ab}, {log: abc, admin: true}}},
+		"changes skip what a try brought": {a, []file{{log: a, interrupted: true}, {log: abc[2:], since: 2, refused: true}}},
 		"the job is interrupted":          {withOwn, []file{{log: a, interrupted: true}, {log: a}, {log: ab, interrupted: true}, {log: abc}}},
 		"an erasure stops both keys":      {ab, []file{{log: ab}, {log: ac, refused: true}, {log: ac, admin: true, refused: true}}},
 		"a writer has brought that claim": {ab, []file{{log: a, admin: true}, {log: ab}, {log: ac, admin: true, refused: true}}},

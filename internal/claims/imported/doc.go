@@ -6,6 +6,6 @@
 // no other events. It reads those from the newest file back to the last one that had the selection.
 //
 // Invariants:
-//   - Whoever may import may record. But the record of another API key can only stop an administrator's import, and
-//     never makes it pass over an erasure.
+//   - Whoever may import may record. But only the index of an administrator's record spares another such import the
+//     erasures before it. A digest counts whoever recorded it, since that key could store the erased claims again anyway.
 package imported

@@ -70,10 +70,12 @@ func Find(walk Walk, file v1.ImportedExport, forAdmin bool) (v1.EarlierExports, 
 		byAnyone.Unconfirmed = forAdmin && byAnyone.Index > 0
 		return byAnyone, nil
 	}
-	if byAnyone != byAdmins { // a later file may have brought claims that this digest lacks
-		byAdmins.Digest, byAdmins.DigestIndex = nil, 0
+
+	if byAnyone.Index > byAnyone.DigestIndex { // a later file may have brought claims that the digest lacks
+		byAnyone.Digest = nil
 	}
-	return byAdmins, nil
+	byAnyone.Index = byAdmins.Index
+	return byAnyone, nil
 }
 
 type search struct {

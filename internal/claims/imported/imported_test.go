@@ -68,7 +68,11 @@ func TestAnAdministratorReliesOnlyOnAdministrators(t *testing.T) {
 		},
 		"a writer's later refresh": {
 			[]*assertion.AuditEvent{importOf("", 10, admin), refreshOf("ward/bed", 20, admin), refreshOf("ward/bed", 30, writer)},
-			v1.EarlierExports{Index: 10}, digested(10, 30),
+			digested(10, 30), digested(10, 30),
+		},
+		"a writer's later changes": {
+			[]*assertion.AuditEvent{importOf("", 10, admin), refreshOf("ward/bed", 20, admin), importOf("", 30, writer)},
+			v1.EarlierExports{Index: 10, DigestIndex: 20}, digested(30, 20),
 		},
 		"a writer's earlier refresh": {
 			[]*assertion.AuditEvent{importOf("", 10, admin), refreshOf("ward/bed", 20, writer), refreshOf("ward/bed", 30, admin)},

@@ -2278,7 +2278,7 @@ export interface components {
             commit: components["schemas"]["Commit"];
             /** @description More, for people. */
             detail?: string;
-            /** @description Random. The log stores one act for each id. */
+            /** @description Unique. The log stores one act for each id. */
             id: string;
             /** @description What it is about, such as `api_key`, `member`, `decision` or `backup`. */
             kind: string;
@@ -2306,7 +2306,7 @@ export interface components {
             canonical?: string;
             /** @description More, for people. */
             detail?: string;
-            /** @description Random. The log stores one act for each id. */
+            /** @description Unique. The log stores one act for each id. */
             id: string;
             /** @description What it is about, such as `api_key`, `member`, `decision` or `backup`. */
             kind: string;
