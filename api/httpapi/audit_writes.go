@@ -11,8 +11,9 @@ import (
 // The response to a write may show what is stored: the claims that keep the write from counting, the decision that
 // came first, or a value that a schema would change. The write is then recorded as a read too.
 //
-// A new claim is also told of its own signer's earlier values. That is not recorded, since it would make every update a
-// read. A claim that was stored before gets no such exception, because anybody can send it again.
+// The hints to a new claim name its own signer's earlier values. Those are not recorded, since every update would then be a
+// read. A claim that was stored before gets no such exception, because anybody can send it again. Nor does a why_not,
+// which can name the claims of any signer.
 
 // auditShown records a read if the response to a write, or a refusal, shows stored values.
 func (s *Server) auditShown(c *call, response any) error {
