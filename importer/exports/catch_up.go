@@ -147,11 +147,15 @@ func planCatchUp(ctx context.Context, file *contents, to Cluster, o SignedOption
 	}
 
 	c := &catchUp{imported: imported, advances: isNewer && !skipsErasures}
-	if isSelection && isNewer && !file.own {
+	switch {
+	case !isSelection || file.own:
+	case file.header.Index < last.DigestIndex:
+		err = checkLateFile(ctx, file, to, last)
+	case isNewer:
 		c.digest, err = checkSelection(ctx, file, to, last)
-		if err != nil {
-			return nil, err
-		}
+	}
+	if err != nil {
+		return nil, err
 	}
 
 	c.claims, err = heldClaims(ctx, file, to)

@@ -118,7 +118,7 @@ func TestAMirrorErasesTheNamesThatAPlainImportHasPassedOver(t *testing.T) {
 
 func TestARepeatedSelectionMustNotLackWhatTheClusterKeeps(t *testing.T) {
 	a, ab, abc := logOf(claim("a")), logOf(claim("a"), claim("b")), logOf(claim("a"), claim("b"), claim("c"))
-	withOwn := abc.then(claim("own"))
+	ac, withOwn := original{abc[0], abc[2]}, abc.then(claim("own"))
 	type file struct {
 		log     original
 		whole   bool
@@ -128,16 +128,22 @@ func TestARepeatedSelectionMustNotLackWhatTheClusterKeeps(t *testing.T) {
 		stored original
 		files  []file
 	}{
-		"a partner adds claims":        {withOwn, []file{{log: a}, {log: ab}, {log: abc}}},
-		"the first claim is erased":    {abc, []file{{log: a}, {log: abc[1:], refused: true}}},
-		"a later claim is erased":      {abc, []file{{log: a}, {log: ab}, {log: original{abc[0], abc[2]}, refused: true}}},
-		"the copy has erased it too":   {abc[1:], []file{{log: a}, {log: abc[1:]}}},
-		"an older file":                {abc, []file{{log: a}, {log: abc}, {log: ab}}},
-		"after a whole export":         {ab, []file{{log: ab, whole: true}, {log: abc}}},
-		"erased after a whole export":  {ab, []file{{log: ab, whole: true}, {log: abc[1:], refused: true}}},
-		"a whole export comes between": {ab, []file{{log: a}, {log: ab, whole: true}, {log: original{abc[0], abc[2]}, refused: true}}},
+		"a partner adds claims":            {withOwn, []file{{log: a}, {log: ab}, {log: abc}}},
+		"the first claim is erased":        {abc, []file{{log: a}, {log: abc[1:], refused: true}}},
+		"a later claim is erased":          {abc, []file{{log: a}, {log: ab}, {log: original{abc[0], abc[2]}, refused: true}}},
+		"the copy has erased it too":       {abc[1:], []file{{log: a}, {log: abc[1:]}}},
+		"an older file":                    {abc, []file{{log: a}, {log: abc}, {log: ab}}},
+		"an older one has an erased claim": {ac, []file{{log: a}, {log: ac}, {log: ab, refused: true}, {log: ac}}},
+		"it follows the very first file":   {ac, []file{{log: ac}, {log: ab, refused: true}}},
+		"after a whole export":             {ab, []file{{log: ab, whole: true}, {log: abc}}},
+		"erased after a whole export":      {ab, []file{{log: ab, whole: true}, {log: abc[1:], refused: true}}},
+		"a whole export comes between":     {ab, []file{{log: a}, {log: ab, whole: true}, {log: original{abc[0], abc[2]}, refused: true}}},
 	} {
 		to := &script{exported: c.stored.export(t, export.Selection{Predicate: "p"})}
+		for _, record := range c.stored {
+			to.held = append(to.held, record.Entry.(*assertion.Assertion).ContentHash())
+		}
+
 		for i, f := range c.files {
 			header := export.Header{ClusterID: "c", Index: f.log[len(f.log)-1].Commit.Index}
 			if !f.whole {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/subtle"
 	"fmt"
+	"slices"
 
 	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -15,13 +16,34 @@ import (
 // accepted if it still has all claims of the last one, which a recorded digest tells. That lets a partner's file pass,
 // beside which the cluster has claims of its own. It is also accepted if it has all claims that the cluster has on that selection.
 
-// checkSelection fails if the cluster may keep claims that the file's database has erased since the last import.
-// It returns the digest to record for the file, which is nil if that of a later file is recorded.
-func checkSelection(ctx context.Context, file *contents, to Cluster, last v1.EarlierExports) (digest *assertion.Hash, _ error) {
-	if file.header.Index < last.DigestIndex {
-		return nil, nil
+// checkLateFile is for a file that comes after a newer one of its selection. It fails if the file would add a claim,
+// since the newer one lacked that.
+func checkLateFile(ctx context.Context, file *contents, to Cluster, last v1.EarlierExports) error {
+	var claims []assertion.Entry
+	err := file.eachClaim(func(r *export.Record) {
+		claim := r.Entry.(*assertion.Assertion)
+		claims = append(claims, &assertion.Tombstone{Of: assertion.KindAssertion.String(), Hash: r.Hash, Timestamp: claim.Timestamp, Signatures: claim.Signatures[:1]})
+	})
+	if err != nil {
+		return err
 	}
 
+	for some := range slices.Chunk(claims, v1.MaxBatchClaims) {
+		stored, err := held(ctx, to, some...)
+		if err != nil {
+			return err
+		}
+		if len(stored) < len(some) {
+			return fmt.Errorf("%w, so nothing was changed: this export by subject or predicate ends at log index %d, and has claims that the import up to %d "+
+				"did not bring; leave this file out, or add --keep-erased to import it even if they were erased", ErrMissesErasures, file.header.Index, last.DigestIndex)
+		}
+	}
+	return nil
+}
+
+// checkSelection fails if the cluster may keep claims that the file's database has erased since the last import.
+// It returns the digest to record for the file.
+func checkSelection(ctx context.Context, file *contents, to Cluster, last v1.EarlierExports) (digest *assertion.Hash, _ error) {
 	then, now, err := claimsDigests(file, last.DigestIndex)
 	if err != nil {
 		return nil, err
