@@ -18,9 +18,9 @@ import (
 const (
 	// leastRounds is the fewest rounds whose median two unlucky ones cannot move.
 	leastRounds = 5
-	// A node has caught up when it has used less than idleShare of a processor for calmFor. Its paced
-	// background work takes an eighth.
-	idleShare = 0.06
+	// A node has caught up when it has used less than idleShare of a processor for calmFor. Without clients, its
+	// background work runs at full speed. An idle leader can take an eighth on a slow virtual machine.
+	idleShare = 0.25
 	calmFor   = 500 * time.Millisecond
 	// settleFor is the pause after writes. A leader looks every ten seconds whether to learn the truth
 	// model, and may need two looks to see that the writes have ended. Until then it seems idle.

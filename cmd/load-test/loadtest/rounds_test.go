@@ -43,6 +43,7 @@ func TestAPhaseWaitsUntilTheNodesHaveCaughtUp(t *testing.T) {
 		fault string
 	}{
 		"idle":           {pages: []string{metricsPage(1, 9, 9), metricsPage(1, 9, 9)}},
+		"an idle leader": {pages: []string{metricsPage(1, 9, 9), metricsPage(1.000125, 9, 9)}},
 		"search rests":   {pages: []string{metricsPage(1, 9, 5), metricsPage(1, 9, 5), metricsPage(1, 9, 8), metricsPage(1, 9, 9)}},
 		"a compaction":   {pages: []string{metricsPage(1, 9, 9), metricsPage(2, 9, 9), metricsPage(3, 9, 9), metricsPage(3, 9, 9)}},
 		"without search": {pages: []string{noSearch, noSearch}},
