@@ -1,7 +1,6 @@
 package index
 
 import (
-	"context"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,7 +13,7 @@ import (
 const (
 	// lightWrites is the highest rate that paced flushes sustain, in bytes a second: about 2,000 claims.
 	lightWrites = 4 << 20
-	// backlogLevels is the number of sublevels of level 0 at which compactions, which begin at 2, are behind.
+	// backlogLevels is the number of sublevels of level 0 at which compactions, which begin at 4, are behind.
 	backlogLevels = 8
 	// paceWindow is how often the load is looked at while tables are written.
 	paceWindow = 200 * time.Millisecond
@@ -31,8 +30,10 @@ const (
 type backgroundPace struct {
 	awaited atomic.Int32  // by how many callers
 	written func() uint64 // bytes committed so far
-	// busy reports whether the machine has been busy since the last call, behind whether work has piled up.
-	busy, behind func() bool
+	// busy reports whether the machine has been busy since the last call, full whether it then had hardly any time
+	// to spare, and behind whether work has piled up.
+	busy, full, behind func() bool
+	wasFull            atomic.Bool
 
 	mu       sync.Mutex
 	lookedAt time.Time
@@ -57,6 +58,7 @@ func (p *backgroundPace) yields(kind vfs.DiskWriteCategory, now time.Time) bool 
 	if since := now.Sub(p.lookedAt); since >= paceWindow {
 		written := p.written()
 		p.slow = p.busy() && written > p.seen && !p.behind()
+		p.wasFull.Store(p.full())
 		p.heavy = float64(written-p.seen) > lightWrites*since.Seconds()
 		p.lookedAt, p.seen = now, written
 	}
@@ -75,8 +77,8 @@ type pacedWork struct {
 	pacer pace.Pacer
 }
 
-func (j *pacedWork) step() {
+func (j *pacedWork) step(full bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	_ = j.pacer.Step(context.Background()) // fails only if the context ends
+	j.pacer.Step(full)
 }

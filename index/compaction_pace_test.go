@@ -1,6 +1,7 @@
 package index
 
 import (
+	"math"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,9 +14,10 @@ func TestBackgroundWorkGivesWayOnlyWhileItCanKeepUp(t *testing.T) {
 		written                  uint64 // bytes in a second
 		idle, behind, awaitedNow bool
 		kind                     vfs.DiskWriteCategory
-		paced                    bool
+		full, paced              bool
 	}{
 		"light writes on a busy machine": {written: lightWrites, paced: true},
+		"and on a full one":              {written: lightWrites / 2, full: true, paced: true},
 		"heavy writes":                   {written: lightWrites + 1},
 		"a compaction in heavy writes":   {written: lightWrites + 1, kind: compaction, paced: true},
 		"a compaction that is behind":    {written: lightWrites + 1, kind: compaction, behind: true},
@@ -29,11 +31,11 @@ func TestBackgroundWorkGivesWayOnlyWhileItCanKeepUp(t *testing.T) {
 				fs := &pacedFS{FS: vfs.NewMem()}
 				p := &fs.background
 				p.busy, p.behind = func() bool { return !c.idle }, func() bool { return c.behind }
-				var written uint64
-				p.written = func() uint64 { return written }
+				p.full = func() bool { return c.full }
+				start := time.Now()
+				p.written = func() uint64 { return uint64(math.Ceil(float64(c.written) * time.Since(start).Seconds())) }
 				p.yields(c.kind, time.Now())
 				time.Sleep(time.Second)
-				written = c.written
 				if c.awaitedNow {
 					defer p.hurry()()
 				}
@@ -43,7 +45,7 @@ func TestBackgroundWorkGivesWayOnlyWhileItCanKeepUp(t *testing.T) {
 				for range tables {
 					writeTable(t, fs, c.kind, work)
 				}
-				if paused := time.Since(began) - tables*work; (paused > 0) != c.paced {
+				if paused := time.Since(began) - tables*work; (paused > 0) != c.paced || (paused > 7*tables*work) != c.full {
 					t.Errorf("paused for %v", paused)
 				}
 			})

@@ -53,7 +53,7 @@ type pacedFile struct {
 // Write implements vfs.File.
 func (f *pacedFile) Write(b []byte) (int, error) {
 	if f.fs.background.yields(f.kind, time.Now()) {
-		f.job.step()
+		f.job.step(f.fs.background.wasFull.Load())
 	}
 	written := 0
 	for {

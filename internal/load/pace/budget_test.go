@@ -55,6 +55,41 @@ func work(t *testing.T, w *Worker, lasts time.Duration) (worked, longest time.Du
 	return worked, longest
 }
 
+func TestWorkersGetLeastWhileALastingStreamFillsTheProcessors(t *testing.T) {
+	for name, c := range map[string]struct {
+		clients
+		since         time.Duration
+		full, awaited bool
+		want          float64 // in processors
+	}{
+		"a lasting stream":   {clients{writes: 1000, busy: true}, 2 * lasting, true, false, 2 * leastShare},
+		"with time to spare": {clients{writes: 1000, busy: true}, 2 * lasting, false, false, 2 * scarceShare},
+		"a burst":            {clients{writes: 1000, busy: true}, time.Second, true, false, 2 * scarceShare},
+		"reads":              {clients{reads: 1000, busy: true}, 2 * lasting, true, false, 2 * scarceShare},
+		"a request waits":    {clients{writes: 1000, busy: true}, 2 * lasting, true, true, 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			b := c.budget(2)
+			b.full = func() bool { return c.full }
+			w := b.Worker(Search, func() bool { return c.awaited })
+
+			work(t, w, c.since)
+			if worked, _ := work(t, w, time.Second); math.Abs(worked.Seconds()/c.want-1) > 0.05 {
+				t.Errorf("%s: the worker got %v of a second, want %.3f s", name, worked, c.want)
+			}
+			if want := c.full && c.writes > 0 && c.since > lasting; b.Strained() != want || !b.Busy() {
+				t.Errorf("%s: strained is %t, and busy %t", name, b.Strained(), b.Busy())
+			}
+
+			c.full = false
+			work(t, w, lasting+time.Second)
+			if b.Strained() {
+				t.Errorf("%s: the strain has not ended", name)
+			}
+		})
+	}
+}
+
 func TestAllWorkersTogetherGetOneShare(t *testing.T) {
 	for name, c := range map[string]struct {
 		clients

@@ -8,6 +8,7 @@
 //     Each piece of such work is a Worker. The Budget also says when writes should be gathered (Crowded).
 //     These savings make a node less busy, so one that a stream of writes has kept busy for some seconds goes on
 //     with them until that stream ends, or until it has not been busy for minutes.
+//     While that stream fills the processors, they get least, and catch up when there is time to spare.
 //   - A Pacer slows the writing of the index's tables, but never stops it. Those cannot share the
 //     Budget, because writes stall if they fall behind.
 //

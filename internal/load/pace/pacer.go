@@ -1,36 +1,34 @@
 package pace
 
-import (
-	"context"
-	"time"
-)
+import "time"
 
 const (
 	// free is how long work goes on without a pause, so that small jobs are not delayed.
 	free = 20 * time.Millisecond
 	// slice is how long it goes on between two pauses after that.
-	slice = time.Millisecond
-	pause = 7 * slice
+	slice            = time.Millisecond
+	pause, longPause = 7 * slice, 15 * slice
 )
 
-// Pacer limits a long loop to about an eighth of a processor. The zero value is ready.
+// Pacer limits a long loop to about an eighth of a processor, or a sixteenth while they are full. The zero value is ready.
 type Pacer struct {
-	// Paused is the sum of the pauses so far.
-	Paused time.Duration
-	next   time.Time
+	next time.Time
 }
 
-// Step pauses if that is due. It returns the error of a context that has ended by then.
-func (p *Pacer) Step(ctx context.Context) error {
+// Step pauses if that is due.
+func (p *Pacer) Step(full bool) {
 	now := time.Now()
 	if p.next.IsZero() {
 		p.next = now.Add(free)
 	}
 	if now.Before(p.next) {
-		return nil
+		return
 	}
-	time.Sleep(pause)
-	p.Paused += time.Since(now)
+
+	if full {
+		time.Sleep(longPause)
+	} else {
+		time.Sleep(pause)
+	}
 	p.next = time.Now().Add(slice)
-	return ctx.Err()
 }
