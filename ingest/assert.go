@@ -3,6 +3,7 @@ package ingest
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -37,6 +38,8 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	defer w.gate.backlog.noteEnd(time.Now())
 	if len(supersessions) == 0 {
 		return w.putClaim(claim)
 	}

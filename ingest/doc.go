@@ -14,8 +14,9 @@
 // A schema is refused if it would change what is stored (describe.go), and a writer's set or an imported cell if it does not
 // fit its schema (misfits.go).
 //
-// While the node lacks processor time, single claims that arrive steadily wait for each other for up to 20 ms
+// While the node lacks processor time, single claims that arrive steadily wait for each other for up to 40 ms
 // before their signatures are checked, because the remaining steps are much cheaper for a group (gathering.go).
+// So do all single claims while they pile up on a busy node.
 //
 // Erasing (erase.go), restoring (restore.go) and signing a person out (sign_out.go) are for
 // administrators, and skip steps 2 and 3. The rules for copying a history of decisions or aliases

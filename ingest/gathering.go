@@ -14,17 +14,40 @@ import (
 // entry. It is only used up if one of them is slow.
 const groupPatience = 10 * time.Millisecond
 
+// A backlog has so many writes, and they take so long. The gate's mean wait of half a beat then adds a sixth at most,
+// which is less than groups save.
+const (
+	backlogWrites = 16
+	backlogTime   = 3 * spacing.Beat
+)
+
 // gate gathers single claims that arrive steadily while a node is short of processor time. It lets them
 // through in groups, which share a check of their signatures and a log entry, and find the code in the
 // processor's caches. That nearly halves what a claim costs, and most reads then meet no write at all.
 // Package spacing decides when that pays. At all other times the gate is open.
 type gate struct {
-	check func([]*assertion.Assertion) []error
+	check    func([]*assertion.Assertion) []error
+	backlog  backlog
+	strained func() bool
 
 	mu      sync.Mutex
 	spacer  spacing.Spacer
 	opensAt time.Time
 	waiting *waitingGroup // nil if nobody waits
+}
+
+// backlog notices that single claims pile up for lack of processor time. Groups are the way out of that.
+type backlog struct {
+	underWay func() int64
+	busy     func() bool
+	// lastTook is how long the last claim took behind the gate.
+	lastTook atomic.Int64
+}
+
+func (b *backlog) noteEnd(passedGate time.Time) { b.lastTook.Store(int64(time.Since(passedGate))) }
+
+func (b *backlog) exists() bool {
+	return time.Duration(b.lastTook.Load()) >= backlogTime && b.underWay() >= backlogWrites && b.busy()
 }
 
 // waitingGroup is the claims that go through the gate together.
@@ -52,7 +75,7 @@ func (g *gate) arrive(overlapped bool) *waitingGroup {
 	if g.waiting == nil {
 		now := time.Now()
 		if !now.Before(g.opensAt) {
-			g.opensAt = g.spacer.Next(spacing.Commit{Began: now, Claims: 1, Overlapped: overlapped})
+			g.opensAt = g.nextOpening(now, 1, overlapped)
 			return nil
 		}
 		g.waiting = newWaitingGroup(g.check)
@@ -67,12 +90,19 @@ func (g *gate) open() {
 	defer g.mu.Unlock()
 	group, now := g.waiting, time.Now()
 	claims := int(group.missing.Load())
-	g.waiting, g.opensAt = nil, g.spacer.Next(spacing.Commit{Began: now, Claims: claims, Overlapped: claims > 1})
+	g.waiting, g.opensAt = nil, g.nextOpening(now, claims, claims > 1)
 	time.AfterFunc(groupPatience, group.endWait)
 	close(group.opened)
 }
 
-// pass waits until the gate opens, which is within the interval of the spacer, and verifies the signatures of a
+// nextOpening notes the claims that have just gone through. The caller holds mu.
+func (g *gate) nextOpening(now time.Time, claims int, overlapped bool) time.Time {
+	return g.spacer.Next(spacing.Commit{
+		Began: now, Claims: claims, Overlapped: overlapped, Backlogged: g.backlog.exists(), Strained: g.strained(),
+	})
+}
+
+// pass waits until the gate opens, which is within two beats, and verifies the signatures of a
 // claim together with those of the others.
 func (g *waitingGroup) pass(claim *assertion.Assertion) error {
 	return g.verifier.share(func() { <-g.opened }, claim)[0]

@@ -17,6 +17,9 @@ type gateRun struct {
 	gate    gate
 	crowded atomic.Bool
 	active  atomic.Int64
+	// takes is the time of a write behind the gate.
+	takes time.Duration
+	busy  bool
 
 	mu              sync.Mutex
 	writes, delayed int
@@ -26,7 +29,9 @@ type gateRun struct {
 }
 
 func newGateRun(crowded bool) *gateRun {
-	r := &gateRun{moments: map[time.Time]bool{}}
+	r := &gateRun{moments: map[time.Time]bool{}, takes: 2 * time.Millisecond, busy: crowded}
+	r.gate.backlog.underWay, r.gate.backlog.busy = r.active.Load, func() bool { return r.busy }
+	r.gate.strained = func() bool { return false }
 	r.crowded.Store(crowded)
 	r.gate.spacer.Policy = spacing.Processors(r.crowded.Load)
 	r.gate.check = func(claims []*assertion.Assertion) []error {
@@ -38,7 +43,7 @@ func newGateRun(crowded bool) *gateRun {
 	return r
 }
 
-// write passes the gate, and then takes 2 ms.
+// write passes the gate, and then takes its time.
 func (r *gateRun) write() {
 	defer r.active.Add(-1)
 	arrived := time.Now()
@@ -52,7 +57,9 @@ func (r *gateRun) write() {
 		r.delayed++
 	}
 	r.mu.Unlock()
-	time.Sleep(2 * time.Millisecond)
+
+	defer r.gate.backlog.noteEnd(time.Now())
+	time.Sleep(r.takes)
 }
 
 // steadily sends writes whether or not the earlier ones were answered.
@@ -85,6 +92,17 @@ func TestSteadyWritesOnACrowdedNodeGoInGroups(t *testing.T) {
 		r.steadily(time.Millisecond, 5*time.Second)
 		if r.writes != 5000 || len(r.moments) > 600 || r.longest > r.gate.spacer.Policy.Interval {
 			t.Errorf("%d writes went on at %d moments, after up to %v", r.writes, len(r.moments), r.longest)
+		}
+	})
+}
+
+func TestAStrainedNodeLeavesOutEveryOtherBeat(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newGateRun(true)
+		r.gate.strained = func() bool { return true }
+		r.steadily(time.Millisecond, 5*time.Second)
+		if groups := len(r.checks); groups < 110 || groups > 125 || r.longest > 2*spacing.Beat {
+			t.Errorf("the writes went on in %d groups, after up to %v", groups, r.longest)
 		}
 	})
 }
@@ -149,6 +167,28 @@ func TestClientsThatWaitForTheirAnswersKeepTheirRateAtTheGate(t *testing.T) {
 			crowded.inTurn(clients, 10*time.Second)
 			if crowded.writes < free.writes*97/100 {
 				t.Errorf("%d clients wrote %d claims, and %d through an open gate", clients, crowded.writes, free.writes)
+			}
+		})
+	}
+}
+
+func TestOnlyABacklogClosesTheGateBeforeTheNodeIsCrowded(t *testing.T) {
+	for name, c := range map[string]struct {
+		clients       int
+		takes         time.Duration
+		busy, grouped bool
+	}{
+		"many slow writes on a busy node": {2 * backlogWrites, backlogTime, true, true},
+		"a distant leader":                {2 * backlogWrites, backlogTime, false, false},
+		"few writers":                     {backlogWrites - 1, backlogTime, true, false},
+		"quick writes":                    {2 * backlogWrites, backlogTime - time.Millisecond, true, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newGateRun(false)
+			r.takes, r.busy = c.takes, c.busy
+			r.inTurn(c.clients, 3*time.Second)
+			if c.grouped && r.delayed < r.writes/2 || !c.grouped && r.delayed > 0 {
+				t.Errorf("%s: %d of %d writes waited", name, r.delayed, r.writes)
 			}
 		})
 	}

@@ -73,7 +73,7 @@ type Store interface {
 	ExpirySetting() expiry.State
 }
 
-// Config is what a Writer is made of. Only Inspector, Crowded and Tracer may be nil.
+// Config is what a Writer is made of. Only Inspector, Crowded, Busy, Strained and Tracer may be nil.
 type Config struct {
 	Store Store
 	Open  query.Opener[View]
@@ -82,8 +82,9 @@ type Config struct {
 	// Inspector judges claims before they are proposed, given the Trust in their signers.
 	Inspector Inspector
 	Trust     func(context.Context) (*trust.Scores, error)
-	// Crowded reports whether the node lacks processor time for its reads or its background work.
-	Crowded func() bool
+	// Crowded reports whether the node lacks processor time for its reads or its background work, Busy whether
+	// it has little to spare at this moment, and Strained whether a lasting stream of writes leaves it hardly any.
+	Crowded, Busy, Strained func() bool
 	// AcceptV1 admits signatures of version 1, which do not cover the object.
 	AcceptV1 bool
 	// Now is this node's clock, in unix seconds.
@@ -113,12 +114,16 @@ type Writer struct {
 // New returns a Writer.
 func New(config Config) *Writer {
 	config.Tracer = tracing.OrNone(config.Tracer)
-	if config.Crowded == nil {
-		config.Crowded = func() bool { return false }
+	for _, sign := range []*func() bool{&config.Crowded, &config.Busy, &config.Strained} {
+		if *sign == nil {
+			*sign = func() bool { return false }
+		}
 	}
+
 	w := &Writer{config: config, metrics: newMetrics(), historyLock: make(chan struct{}, 1), schemaLock: make(chan struct{}, 1)}
 	w.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, w.verification()) }
 	w.gate.check, w.gate.spacer.Policy = w.verifier.check, spacing.Processors(config.Crowded)
+	w.gate.backlog.underWay, w.gate.backlog.busy, w.gate.strained = w.verifier.requests.Load, config.Busy, config.Strained
 	return w
 }
 

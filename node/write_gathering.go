@@ -19,15 +19,16 @@ const beatPatience = 8 * time.Millisecond
 // gateArrivals has the time of the last gathered write of each node, under an empty name for this one.
 type gateArrivals map[string]time.Time
 
-// expects reports whether a node's next group is due around a time, which is one beat after its last. It compares
-// only times of this node, so a node whose clock differs by more than beatPatience is just not waited for.
+// expects reports whether a node's next group is due around a time, which is one or two beats after its last. It
+// compares only times of this node, so a node whose clock differs by more than beatPatience is just not waited for.
 func (g gateArrivals) expects(around time.Time) bool {
 	maps.DeleteFunc(g, func(_ string, last time.Time) bool {
-		return around.Sub(last.Add(spacing.Beat)) > beatPatience
+		return around.Sub(last.Add(2*spacing.Beat)) > beatPatience
 	})
 
 	for _, last := range g {
-		if last.Add(spacing.Beat).Sub(around) < beatPatience {
+		since := around.Sub(last)
+		if (since-spacing.Beat).Abs() < beatPatience || (since-2*spacing.Beat).Abs() < beatPatience {
 			return true
 		}
 	}

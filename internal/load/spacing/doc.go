@@ -7,7 +7,8 @@
 //
 // Writes are spaced in two places, each with its own Policy. The group commit uses Syncs. The gate in
 // package ingest uses Processors, which lets groups go every 20 ms while the node lacks processor time, at the
-// same moments on all nodes. A commit is whatever such a place lets through at once.
+// same moments on all nodes, and every 40 ms while even that leaves its processors full.
+// A commit is whatever such a place lets through at once.
 //
 // A node cannot see which kind its clients are, so a Spacer tries it out. It first observes the rate
 // of writes without any delay. If commits are frequent and small, and writes sometimes overlap, it
@@ -19,11 +20,14 @@
 // a trial of Processors has succeeded, only a shortfall that lasts a second ends the next ones. While the rate
 // stays the same, they follow each other for a minute without an observation, during which no write would be spaced.
 //
+// A node that cannot keep up is never proof that spacing slows the writers, although their rate falls and their
+// writes come in bursts. So commits are spaced throughout a backlog, and it counts for no observation or trial.
+//
 // # Invariants
 //
 //   - Writes that never overlap are never delayed. When the other writers leave, the last one is
 //     delayed at most twelve more times.
-//   - The next commit is due at most one interval after the last one began.
+//   - The next commit is due at most one interval, or two beats, after the last one began.
 //   - A first trial ends once it has cost three times the square root of the writes that it should have had, beyond
 //     those of the Policy's slack. With Syncs, that is about 20 writes of fast clients that wait for their
 //     answers, and 5 % of a whole trial.

@@ -213,7 +213,8 @@ func TestNoTrialBeginsUnlessItIsWanted(t *testing.T) {
 // gate feeds a Spacer of Processors with the commits of a gate, on a simulated clock.
 type gate struct {
 	Spacer
-	now, due time.Time
+	now, due   time.Time
+	backlogged bool
 }
 
 func newGate(wanted func() bool) *gate {
@@ -231,7 +232,7 @@ func (g *gate) write(every, length time.Duration) (open time.Duration) {
 			g.now = g.now.Add(every)
 			open += every
 		}
-		g.due = g.Next(Commit{Began: g.now, Claims: claims, Overlapped: true})
+		g.due = g.Next(Commit{Began: g.now, Claims: claims, Overlapped: true, Backlogged: g.backlogged})
 	}
 	return open
 }
@@ -239,7 +240,7 @@ func (g *gate) write(every, length time.Duration) (open time.Duration) {
 // stall lets time pass, whose claims never arrive.
 func (g *gate) stall(length time.Duration) {
 	g.now = g.now.Add(length)
-	g.due = g.Next(Commit{Began: g.now, Claims: 1, Overlapped: true})
+	g.due = g.Next(Commit{Began: g.now, Claims: 1, Overlapped: true, Backlogged: g.backlogged})
 }
 
 // provenGate has had one successful trial with a claim every 2 ms, and is a second into the next.
@@ -267,6 +268,25 @@ func TestAStallDoesNotEndSpacingThatHasSucceeded(t *testing.T) {
 		g := provenGate(t)
 		if open := trouble(g) + g.write(2*ms, 20*time.Second); open > 0 {
 			t.Errorf("%s opened the gate for %v", name, open)
+		}
+	}
+}
+
+func TestABacklogIsSpacedAndCountsForNothing(t *testing.T) {
+	for name, since := range map[string]time.Duration{"an observation": 100 * ms, "a first trial": 2 * time.Second, "a later one": 15 * time.Second} {
+		g, undisturbed := newGate(nil), newGate(nil)
+		g.write(2*ms, since)
+		undisturbed.write(2*ms, since)
+
+		g.backlogged = true
+		g.stall(2 * time.Second)
+		if open := g.write(10*ms, 5*time.Second); open > 0 {
+			t.Errorf("in %s, the gate was open for %v of the backlog", name, open)
+		}
+
+		g.backlogged = false
+		if open, want := g.write(2*ms, 30*time.Second), undisturbed.write(2*ms, 30*time.Second); open != want {
+			t.Errorf("in %s, the gate was open for %v after the backlog, and for %v without one", name, open, want)
 		}
 	}
 }
