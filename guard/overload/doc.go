@@ -21,6 +21,7 @@
 //     bulk load finishes beside a flood from the same key. On a route the oldest request goes first, or the
 //     newest once they have waited for 200 ms, because its client is the most likely to be still there.
 //     TLS handshakes count as one sender, which gets at least every ninth turn, because probes are among them.
+//     The first one that names no host, as a probe's does, goes before the others.
 //   - Whether the node is overloaded, or is only working off a backlog (trend.go).
 //   - Whether the clients go on sending while their requests wait (openloop.go). Their surplus is then refused on
 //     arrival, which costs least and gives them their connections back.
@@ -39,8 +40,8 @@
 //
 // # What it cannot do
 //
-// Reading and refusing a request costs about a sixth of a cached answer, and a new connection costs more.
-// So refusals alone take all CPU time once clients offer about six times as many such answers as the node can give.
+// Reading and refusing a request costs about a sixth of a cached answer, mostly in the kernel, and a new connection
+// costs more. So refusals alone take all CPU time once clients offer about six times as many such answers as the node can give.
 // Only the kernel could drop requests for less, and it would drop the probes with them.
 //
 // # What it must never do

@@ -150,7 +150,7 @@ func (l *Line) TurnAway(request Request, connections Connections) error {
 	now := time.Now()
 	l.keepChecking(now)
 
-	waitingHurts := l.openLoop.isSeen(connections, l.trend.overloaded, now) || connections.Scarce
+	waitingHurts := l.openLoop.isSeen(connections, &l.trend, now) || connections.Scarce
 	enough := max(2*shortLine, l.turnsBefore) // to last until the next check
 	if !waitingHurts || !l.queue.hasItsShare(request, enough) {
 		return nil
@@ -290,6 +290,7 @@ func (l *Line) refuseIfOverloaded(now time.Time) {
 	l.trend.noteGap(now.Sub(l.lastCheck), now)
 	l.lastCheck = now
 	l.turnsBefore, l.turnsNow = l.turnsNow, 0
+	l.trend.noteCheck(l.queue.length(), l.turnsBefore, now)
 
 	if l.queue.length() == 0 || !l.trend.isOverloaded(l.queue.length(), l.queue.oldest().since, now) {
 		return

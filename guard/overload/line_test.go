@@ -220,6 +220,10 @@ func TestAFloodOfHandshakesCrowdsOutNeitherRequestsNorProbes(t *testing.T) {
 			}
 		}
 
+		if waited := n.resultOf(probe).longestWait; waited >= shortWait/2 {
+			t.Errorf("a probe waited for %v", waited)
+		}
+
 		n.Close()
 		if !strings.Contains(log.String(), "tls_handshakes=true refused=") {
 			t.Errorf("the log does not name the handshakes: %s", log.String())

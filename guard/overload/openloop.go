@@ -26,7 +26,7 @@ type Connections struct {
 // number of connections gives them away.
 type openLoop struct {
 	seen bool
-	// normal is how many connections were open when the overload began, or when it was last judged.
+	// normal is how many connections were open when the line began to grow, or when the term began.
 	normal int
 	// lastSign is when such clients were noticed, or last turned away.
 	lastSign time.Time
@@ -37,23 +37,25 @@ type openLoop struct {
 }
 
 // isSeen reports whether such clients are overloading the node.
-func (o *openLoop) isSeen(connections Connections, overloaded bool, now time.Time) bool {
-	if o.seen && o.hasEnded(now) {
+func (o *openLoop) isSeen(connections Connections, line *trend, now time.Time) bool {
+	if o.seen && o.hasEnded(connections, now) {
 		*o = openLoop{normal: connections.Open}
 	}
 
 	switch {
 	case o.seen:
-	case !overloaded:
+	case !line.overloaded && line.rises == 0:
 		o.normal = connections.Open
+	case !line.overloaded:
 	case connections.Scarce || connections.Open >= o.normal+minGrowth:
-		*o = openLoop{seen: true, lastSign: now, termBegan: now}
+		*o = openLoop{seen: true, normal: connections.Open, lastSign: now, termBegan: now}
 	}
 	return o.seen
 }
 
-// hasEnded is true once nothing has been turned away for a while, or too much for a whole term.
-func (o *openLoop) hasEnded(now time.Time) bool {
+// hasEnded is true once nothing has been turned away for a while, or too much for a whole term in which the
+// clients needed no more connections.
+func (o *openLoop) hasEnded(connections Connections, now time.Time) bool {
 	if now.Sub(o.lastSign) >= maxWait {
 		return true
 	}
@@ -61,8 +63,8 @@ func (o *openLoop) hasEnded(now time.Time) bool {
 		return false
 	}
 
-	tooMuch := o.turnedAway > maxTurnedAwayPerTurn*o.turns
-	o.termBegan, o.turns, o.turnedAway = now, 0, 0
+	tooMuch := o.turnedAway > maxTurnedAwayPerTurn*o.turns && connections.Open < o.normal+minGrowth
+	o.termBegan, o.normal, o.turns, o.turnedAway = now, connections.Open, 0, 0
 	return tooMuch
 }
 

@@ -105,6 +105,30 @@ func TestClientsThatDoNotWaitNeedNoMoreConnections(t *testing.T) {
 	}
 }
 
+func TestASteepFloodIsTurnedAwayBeforeAnyOfItHasWaitedLong(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newClientPool(t, 4096)
+		p.stream(flood, 8, 5*time.Second)
+		p.clients.Wait()
+
+		if most := 7 * capacity * (minRises + 1) / int(time.Second/checkInterval); p.open > most || p.served[flood] < 5*capacity {
+			t.Errorf("%d connections were opened, and %d requests were served", p.open, p.served[flood])
+		}
+	})
+}
+
+func TestManyRefusalsEndATermOnlyIfNoMoreConnectionsWereNeeded(t *testing.T) {
+	for opened, want := range map[int]bool{minGrowth - 1: false, minGrowth: true} {
+		began := time.Now()
+		o := openLoop{seen: true, normal: 100, termBegan: began}
+		o.noteTurnedAway(began.Add(term))
+
+		if got := o.isSeen(Connections{Open: 100 + opened}, &trend{overloaded: true}, began.Add(term)); got != want {
+			t.Errorf("with %d more connections, the clients are still turned away: %t", opened, got)
+		}
+	}
+}
+
 func TestClientsThatAskAgainAtOnceAreMadeToWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newClientPool(t, 4096)

@@ -156,6 +156,10 @@ func (s *senderQueue) laneOf(kind Kind, now time.Time) *lane {
 	}
 
 	added := &lane{kind: kind, lastTurn: now}
+	if s.sender.Handshakes && !kind.ByName { // a probe's, which has waited for several steps already
+		added.lastTurn = time.Time{}
+	}
+
 	s.lanes = append(s.lanes, added)
 	return added
 }

@@ -6,6 +6,9 @@ const (
 	// turnsPerGain says how fast a line must shrink to count as a backlog that is being worked off: by one
 	// request for every so many turns. At half of a node's capacity, it shrinks by one for every two.
 	turnsPerGain = 8
+	// minRises is at how many checks in a row a line must have grown to be judged before anybody has waited long.
+	// A backlog comes at once, or after a pause.
+	minRises = 4
 	// minPause is how far apart two checks must be to show that the process was paused. A CPU limit stops it for less.
 	minPause = 700 * time.Millisecond
 	// graceFactor is how many times as long as a pause the node may take to catch up with it. At half of its
@@ -24,6 +27,8 @@ type trend struct {
 	peakAt time.Time
 	// turnsSincePeak counts the requests that have been admitted since the line last grew to that length.
 	turnsSincePeak int
+	// lastLength is that at the last check, and rises counts the checks in a row at which it had grown.
+	lastLength, rises int
 	// overloaded stays true until the line is empty, because refusals shorten it too.
 	overloaded bool
 	// graceUntil is the end of the time in which the line may grow, because the node is still reading the
@@ -46,6 +51,20 @@ func (t *trend) noteGap(gap time.Duration, now time.Time) {
 	until := now.Add(min(graceFactor*gap, maxGrace))
 	if gap >= minPause && until.After(t.graceUntil) {
 		t.graceUntil = until
+	}
+}
+
+// noteCheck takes the length of the line, and the turns since the last check. A line that keeps growing beyond what
+// the turns of maxWait can serve is overloaded. Clients that do not wait would meanwhile open a connection for each request.
+func (t *trend) noteCheck(length, turns int, now time.Time) {
+	t.rises++
+	if length <= t.lastLength || now.Before(t.graceUntil) {
+		t.rises = 0
+	}
+	t.lastLength = length
+
+	if t.rises >= minRises && length > max(2*shortLine, turns*int(maxWait/checkInterval)) {
+		t.overloaded = true
 	}
 }
 
