@@ -51,6 +51,10 @@ type limitedListener struct {
 	server   *Server
 	secure   *tls.Config
 	accepted int
+	// skipping says that the last connection was unwanted.
+	skipping bool
+	// hello takes the first bytes of a connection. Post-quantum keys make a TLS hello nearly that long.
+	hello [2 << 10]byte
 }
 
 // Listener prepares a listener for a server of HTTPServer. It bounds the connections by Config.MaxConnections, and
@@ -63,8 +67,7 @@ func (s *Server) Listener(l net.Listener, secure *tls.Config) net.Listener {
 	return &limitedListener{Listener: l, server: s, secure: secure}
 }
 
-// Accept implements net.Listener. It passes over connections whose clients have left: after a flood, serving those
-// would take long enough for the next clients to leave too.
+// Accept implements net.Listener.
 func (l *limitedListener) Accept() (net.Conn, error) {
 	l.accepted++
 	if l.accepted%acceptsInARow == 0 {
@@ -72,18 +75,37 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 	}
 
 	for {
-		conn, err := l.Listener.Accept()
+		conn, err := l.nextWanted()
 		if err != nil {
 			return nil, err
-		}
-		if wasGivenUp(conn, shortestPatience) {
-			_ = conn.Close()
-			continue
 		}
 
 		l.server.connections.awaitRoom()
 		if l.server.connections.admit(conn) {
 			return l.server.screen(conn, l.secure), nil
+		}
+		_ = conn.Close()
+	}
+}
+
+// nextWanted passes over connections whose clients have left, and over the surplus of a flood of TLS handshakes.
+// Serving those would take long enough for the next clients to leave too.
+func (l *limitedListener) nextWanted() (net.Conn, error) {
+	for {
+		if l.skipping {
+			if conn := l.skipUnwanted(); conn != nil {
+				return conn, nil
+			}
+		}
+
+		conn, err := l.Listener.Accept()
+		if err != nil {
+			return nil, err
+		}
+
+		l.skipping = l.isUnwanted(conn)
+		if !l.skipping {
+			return conn, nil
 		}
 		_ = conn.Close()
 	}

@@ -2,31 +2,71 @@ package httpapi
 
 import (
 	"net"
+	"os"
+	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
 )
 
-// wasGivenUp reports whether the client of a new connection has closed it after waiting in the kernel's backlog. A
-// client that closes its side at once may still read an answer.
-func wasGivenUp(conn net.Conn, minWait time.Duration) (givenUp bool) {
-	tcp, ok := conn.(*net.TCPConn)
-	if !ok {
-		return false
+// isUnwanted reports whether a new connection is to be closed unread.
+func (l *limitedListener) isUnwanted(conn net.Conn) (unwanted bool) {
+	withDescriptor(conn, func(fd int) { unwanted = l.isUnwantedSocket(fd) })
+	return unwanted
+}
+
+func (l *limitedListener) isUnwantedSocket(fd int) bool {
+	if wasGivenUp(fd, shortestPatience) {
+		return true
 	}
-	raw, err := tcp.SyscallConn()
-	if err != nil {
+	if l.secure == nil {
 		return false
 	}
 
-	_ = raw.Control(func(fd uintptr) { // after an error, net/http finds out
-		info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
-		if err != nil {
+	n, _, err := unix.Recvfrom(fd, l.hello[:], unix.MSG_PEEK|unix.MSG_DONTWAIT)
+	return err == nil && l.server.turnsHandshakeAway(l.hello[:n])
+}
+
+// skipUnwanted closes the unwanted connections at the head of the kernel's backlog, for a third of what that costs
+// through package net. It returns the first other one, or nil if there is none yet.
+func (l *limitedListener) skipUnwanted() (conn net.Conn) {
+	withDescriptor(l.Listener, func(listening int) {
+		for {
+			fd, _, err := unix.Accept4(listening, unix.SOCK_CLOEXEC)
+			if err != nil {
+				return // Accept meets any error again
+			}
+			if l.isUnwantedSocket(fd) {
+				_ = unix.Close(fd)
+				continue
+			}
+
+			file := os.NewFile(uintptr(fd), "connection")
+			conn, _ = net.FileConn(file) // without a spare descriptor, the client has to connect again
+			_ = file.Close()
 			return
 		}
-
-		age := time.Duration(info.Last_data_sent) * time.Millisecond // nothing has been sent since it was established
-		givenUp = info.State != unix.BPF_TCP_ESTABLISHED && age >= minWait
 	})
-	return givenUp
+	return conn
+}
+
+// withDescriptor does nothing for a socket that is simulated or closed.
+func withDescriptor(socket any, use func(fd int)) {
+	if system, ok := socket.(syscall.Conn); ok {
+		if raw, err := system.SyscallConn(); err == nil {
+			_ = raw.Control(func(fd uintptr) { use(int(fd)) })
+		}
+	}
+}
+
+// wasGivenUp reports whether the client of a new connection has closed it after waiting in the kernel's backlog. A
+// client that closes its side at once may still read an answer.
+func wasGivenUp(fd int, minWait time.Duration) bool {
+	info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
+	if err != nil {
+		return false // net/http finds out
+	}
+
+	age := time.Duration(info.Last_data_sent) * time.Millisecond // nothing has been sent since it was established
+	return info.State != unix.BPF_TCP_ESTABLISHED && age >= minWait
 }

@@ -28,16 +28,20 @@ func TestAConnectionIsGivenUpOnlyIfItsClientHasWaitedAndLeft(t *testing.T) {
 	}
 	defer conn.Close()
 
-	if wasGivenUp(conn, 0) {
+	givenUpAfter := func(minWait time.Duration) (givenUp bool) {
+		withDescriptor(conn, func(fd int) { givenUp = wasGivenUp(fd, minWait) })
+		return givenUp
+	}
+	if givenUpAfter(0) {
 		t.Error("a client that is waiting has given up")
 	}
 
 	if err := client.Close(); err != nil {
 		t.Fatal(err)
 	}
-	wait.For(t, "the client has given up", func() bool { return wasGivenUp(conn, 20*time.Millisecond) })
+	wait.For(t, "the client has given up", func() bool { return givenUpAfter(20 * time.Millisecond) })
 
-	if wasGivenUp(conn, time.Hour) {
+	if givenUpAfter(time.Hour) {
 		t.Error("a client that has not waited long has given up")
 	}
 }

@@ -2,10 +2,9 @@
 
 package httpapi
 
-import (
-	"net"
-	"time"
-)
+import "net"
 
-// wasGivenUp cannot tell on this system, so net/http finds out.
-func wasGivenUp(net.Conn, time.Duration) bool { return false }
+// isUnwanted cannot tell on this system, so net/http and the line find out.
+func (*limitedListener) isUnwanted(net.Conn) bool { return false }
+
+func (*limitedListener) skipUnwanted() net.Conn { return nil }

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/labstack/echo/v4"
+
+	"github.com/stemedb/stemedb/api/v1"
 )
 
 // A refusal through net/http's server costs a third of a cached answer, so refusals alone would fill a node that is
@@ -35,6 +37,7 @@ type screenedConn struct {
 	server   *Server
 	// awaitsRequest says that net/http has answered a request, and has not read since.
 	awaitsRequest atomic.Bool
+	last          lastRefusal
 }
 
 // screenedTLSConn has the methods by which net/http recognises TLS.
@@ -88,7 +91,12 @@ func (c *screenedConn) Read(p []byte) (int, error) {
 			return n, err
 		}
 
-		refused, err := c.refuse(p[:n])
+		refuse := c.refuse
+		if c.last.isRepeatedBy(p[:n]) {
+			refuse = c.refuseAgain
+		}
+
+		refused, err := refuse(p[:n])
 		if err != nil {
 			return 0, err
 		}
@@ -112,21 +120,38 @@ func (c *screenedConn) refuse(received []byte) (refused bool, err error) {
 	}
 
 	request.RemoteAddr = c.RemoteAddr().String()
-	if !c.server.refuseEarly(e, request) {
+	refused = c.server.refuseEarly(e, request, func(answered *call) {
+		if request.ContentLength == 0 && c.server.config.Tracer == nil { // a trace needs a span for each
+			c.last.remember(received, e.response, answered)
+		}
+	})
+	if !refused {
 		return false, nil
 	}
-
-	// The connection is idle again, also if its client reads nothing.
-	if err := c.SetDeadline(time.Now().Add(idleTimeout)); err != nil {
-		return true, err
-	}
-	_, err = c.Write(e.response)
-	return true, err
+	return true, c.respond(e.response)
 }
 
-// refuseEarly writes the refusal of a request that is turned away. A browser's request needs the headers of CORS, and
+// refuseAgain is refuse for a request like the last one.
+func (c *screenedConn) refuseAgain([]byte) (refused bool, err error) {
+	if c.server.turnAway(c.last.request, c.server.connections.describe()) == nil {
+		return false, nil
+	}
+	return true, c.respond(c.last.repeat())
+}
+
+func (c *screenedConn) respond(response []byte) error {
+	// The connection is idle again, also if its client reads nothing.
+	if err := c.SetDeadline(time.Now().Add(idleTimeout)); err != nil {
+		return err
+	}
+
+	_, err := c.Write(response)
+	return err
+}
+
+// refuseEarly writes the refusal of a request that is turned away, and then calls a function. A browser's request needs the headers of CORS, and
 // a watch may need a stream, so those take the long way.
-func (s *Server) refuseEarly(w http.ResponseWriter, r *http.Request) bool {
+func (s *Server) refuseEarly(w http.ResponseWriter, r *http.Request, then func(*call)) bool {
 	ctx := s.echo.AcquireContext()
 	defer s.echo.ReleaseContext(ctx)
 
@@ -137,12 +162,14 @@ func (s *Server) refuseEarly(w http.ResponseWriter, r *http.Request) bool {
 	}
 
 	arrival := call{Context: ctx, server: s}
-	refusal := arrival.turnAway(s.connections.describe())
+	refusal := s.turnAway(arrival.arrivingRequest(), s.connections.describe())
 	if refusal == nil {
 		return false
 	}
 
 	_ = s.observe(func(echo.Context) error { return refusal })(ctx) // observe answers every error itself
+	arrival.id = w.Header().Get(v1.HeaderRequestID)
+	then(&arrival)
 	return true
 }
 

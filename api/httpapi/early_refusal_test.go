@@ -139,6 +139,35 @@ func TestAnEarlyRefusalIsTheSameAsAnyOther(t *testing.T) {
 	}
 }
 
+func TestARepeatedRefusalHasItsOwnIDAndIsCounted(t *testing.T) {
+	for _, ownID := range [][]string{nil, {"X-Request-Id: mine"}} {
+		f := newFlooded(t, false)
+		firstHeader, firstBody := f.refuseEarly(wireRequest("GET /v1/answer?"+question, f.flood, "", ownID...))
+		const counter = `stemedb_http_requests_total{code="503",route="/v1/answer"}`
+		counted, handled := f.metric(counter), f.handled.Load()
+
+		const repeats = 3
+		ids := map[string]bool{firstHeader.Get(v1.HeaderRequestID): true}
+		for i := range repeats {
+			header, body := f.refuseEarly(wireRequest(fmt.Sprint("GET /v1/answer?subject=", i), f.flood, "", ownID...))
+			id := header.Get(v1.HeaderRequestID)
+			ids[id] = true
+
+			header.Set(v1.HeaderRequestID, firstHeader.Get(v1.HeaderRequestID))
+			if body != strings.ReplaceAll(firstBody, header.Get(v1.HeaderRequestID), id) || !maps.EqualFunc(header, firstHeader, slices.Equal) {
+				t.Errorf("%s got %v %s, and the first %v %s", id, header, body, firstHeader, firstBody)
+			}
+		}
+
+		if ownID == nil && len(ids) != 1+repeats || ownID != nil && len(ids) != 1 {
+			t.Errorf("with %q, the ids are %v", ownID, ids)
+		}
+		if got, want := f.metric(counter)-counted, float64(repeats+f.handled.Load()-handled); got != want {
+			t.Errorf("%v of %v refusals were counted", got, want)
+		}
+	}
+}
+
 func TestWhatIsNotRefusedEarlyReachesItsHandlerWhole(t *testing.T) {
 	for _, withTLS := range []bool{false, true} {
 		f := newFlooded(t, withTLS)

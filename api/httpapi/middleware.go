@@ -136,14 +136,18 @@ func requestID(r *http.Request) string {
 	if ids := r.Header[v1.HeaderRequestID]; len(ids) == 1 && saneRequestID(ids[0]) {
 		return ids[0]
 	}
+	id := newRequestID()
+	return string(id[:])
+}
+
+func newRequestID() (id [32]byte) {
 	const digits = "0123456789abcdef"
-	var id [32]byte
 	for half, bits := range [2]uint64{rand.Uint64(), rand.Uint64()} {
 		for i := range 16 {
 			id[16*half+i] = digits[bits>>(4*i)&15]
 		}
 	}
-	return string(id[:])
+	return id
 }
 
 func saneRequestID(id string) bool {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/labstack/echo/v4"
+	"golang.org/x/crypto/cryptobyte"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -44,7 +45,7 @@ func (c *call) checkOnArrival() error {
 	}
 
 	connections := c.server.connections.describe()
-	if err := c.turnAway(connections); err != nil {
+	if err := c.server.turnAway(c.arrivingRequest(), connections); err != nil {
 		c.limitWaitForBody()
 		return err
 	}
@@ -55,20 +56,20 @@ func (c *call) checkOnArrival() error {
 }
 
 // turnAway refuses the surplus of a sender that floods the node.
-func (c *call) turnAway(connections connectionUse) error {
-	s := c.server
-
-	// The secret is not checked yet. A wrong one can only get itself refused.
-	keyID := ""
-	if secret := presentedSecret(c.Request()); secret != "" && s.config.Auth.Enabled {
-		keyID = auth.IDOf(secret)
-	}
-
-	err := s.config.Line.TurnAway(c.lineRequestOf(keyID), connections.Connections)
+func (s *Server) turnAway(request overload.Request, connections connectionUse) error {
+	err := s.config.Line.TurnAway(request, connections.Connections)
 	if err != nil {
 		s.screenUntil.Store(time.Now().Add(screeningTime).UnixNano())
 	}
 	return err
+}
+
+// arrivingRequest describes a request whose secret is not checked yet. A wrong one can only get itself refused.
+func (c *call) arrivingRequest() overload.Request {
+	if secret := presentedSecret(c.Request()); secret != "" && c.server.config.Auth.Enabled {
+		return c.lineRequestOf(auth.IDOf(secret))
+	}
+	return c.lineRequestOf("")
 }
 
 // refuseAtReserve refuses a request that would hold a reserved connection. Its sender counts by address, because
@@ -200,15 +201,43 @@ func (s *Server) awaitHandshakeTurn(hello *tls.ClientHelloInfo) (*tls.Config, er
 	ctx, cancel := context.WithTimeout(hello.Context(), readHeaderTimeout)
 	defer cancel()
 
-	err := s.config.Line.Wait(ctx, overload.Request{
-		Sender: overload.Sender{Handshakes: true}, Kind: overload.Kind{ByName: hello.ServerName != ""}, Arrived: time.Now(),
-	})
-	if err != nil {
+	if err := s.config.Line.Wait(ctx, handshakeRequest(hello.ServerName != "")); err != nil {
 		// This makes net/http just close the connection. An error would cost a log line, and send an alert that
 		// the client takes for a fault of TLS.
 		panic(http.ErrAbortHandler)
 	}
 	return nil, nil
+}
+
+func handshakeRequest(byName bool) overload.Request {
+	return overload.Request{Sender: overload.Sender{Handshakes: true}, Kind: overload.Kind{ByName: byName}, Arrived: time.Now()}
+}
+
+// turnsHandshakeAway reports whether a connection that begins with some bytes is the surplus of a flood. Probes name
+// no host, and always get into the line.
+func (s *Server) turnsHandshakeAway(hello []byte) bool {
+	return s.config.Line != nil && namesHost(hello) && s.turnAway(handshakeRequest(true), s.connections.describe()) != nil
+}
+
+// namesHost reports whether the beginning of a TLS connection has the extension server_name (RFC 8446, section 4.1.2).
+// crypto/tls would tell only at ten times the cost.
+func namesHost(hello cryptobyte.String) bool {
+	const headersAndRandom, serverName = 5 + 4 + 2 + 32, 0
+
+	var skipped cryptobyte.String
+	atExtensions := hello.Skip(headersAndRandom) &&
+		hello.ReadUint8LengthPrefixed(&skipped) && // the session
+		hello.ReadUint16LengthPrefixed(&skipped) && // cipher suites
+		hello.ReadUint8LengthPrefixed(&skipped) && // compression methods
+		hello.Skip(2)
+
+	var extension uint16
+	for atExtensions && hello.ReadUint16(&extension) && hello.ReadUint16LengthPrefixed(&skipped) {
+		if extension == serverName {
+			return true
+		}
+	}
+	return false
 }
 
 // gotNoTurn reports whether the line has refused a request. It logs a summary of those.

@@ -77,6 +77,13 @@ func (m *metrics) failed(c *call, code string) {
 	}
 }
 
+// overloadCounters are those that count a request on a route which is refused for overload.
+func (m *metrics) overloadCounters(route string) [2]prometheus.Counter {
+	return [2]prometheus.Counter{
+		m.requests.WithLabelValues(route, statusLabel(http.StatusServiceUnavailable)), m.failures.WithLabelValues(v1.CodeOverloaded),
+	}
+}
+
 // writes reports whether the route stores claims or other records, and does not just manage the cluster or its keys.
 // Only a request that appends to the log can have an unknown outcome.
 func (r *route) writes() bool {
