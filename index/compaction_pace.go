@@ -12,6 +12,7 @@ import (
 
 const (
 	// lightWrites is the highest rate that paced flushes sustain, in bytes a second: about 2,000 claims.
+	// While the processors are full they may fall behind that, which ends their pace.
 	lightWrites = 4 << 20
 	// backlogLevels is the number of sublevels of level 0 at which compactions, which begin at 4, are behind.
 	backlogLevels = 8

@@ -16,7 +16,7 @@
 //
 // While the node lacks processor time, single claims that arrive steadily wait for each other for up to 40 ms
 // before their signatures are checked, because the remaining steps are much cheaper for a group (gathering.go).
-// So do all single claims while they pile up on a busy node.
+// So do all single claims while they pile up on a node whose processors are full.
 //
 // Erasing (erase.go), restoring (restore.go) and signing a person out (sign_out.go) are for
 // administrators, and skip steps 2 and 3. The rules for copying a history of decisions or aliases

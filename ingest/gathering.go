@@ -14,8 +14,8 @@ import (
 // entry. It is only used up if one of them is slow.
 const groupPatience = 10 * time.Millisecond
 
-// A backlog has so many writes, and they take so long. The gate's mean wait of half a beat then adds a sixth at most,
-// which is less than groups save.
+// A backlog has so many writes, and they take so long. Waiting for the beat then costs clients a quarter of their rate at
+// worst, which is less than groups gain on processors that are full.
 const (
 	backlogWrites = 16
 	backlogTime   = 3 * spacing.Beat
@@ -39,7 +39,7 @@ type gate struct {
 // backlog notices that single claims pile up for lack of processor time. Groups are the way out of that.
 type backlog struct {
 	underWay func() int64
-	busy     func() bool
+	full     func() bool
 	// lastTook is how long the last claim took behind the gate.
 	lastTook atomic.Int64
 }
@@ -47,7 +47,7 @@ type backlog struct {
 func (b *backlog) noteEnd(passedGate time.Time) { b.lastTook.Store(int64(time.Since(passedGate))) }
 
 func (b *backlog) exists() bool {
-	return time.Duration(b.lastTook.Load()) >= backlogTime && b.underWay() >= backlogWrites && b.busy()
+	return time.Duration(b.lastTook.Load()) >= backlogTime && b.underWay() >= backlogWrites && b.full()
 }
 
 // waitingGroup is the claims that go through the gate together.

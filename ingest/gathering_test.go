@@ -19,7 +19,7 @@ type gateRun struct {
 	active  atomic.Int64
 	// takes is the time of a write behind the gate.
 	takes time.Duration
-	busy  bool
+	full  bool
 
 	mu              sync.Mutex
 	writes, delayed int
@@ -29,8 +29,8 @@ type gateRun struct {
 }
 
 func newGateRun(crowded bool) *gateRun {
-	r := &gateRun{moments: map[time.Time]bool{}, takes: 2 * time.Millisecond, busy: crowded}
-	r.gate.backlog.underWay, r.gate.backlog.busy = r.active.Load, func() bool { return r.busy }
+	r := &gateRun{moments: map[time.Time]bool{}, takes: 2 * time.Millisecond, full: crowded}
+	r.gate.backlog.underWay, r.gate.backlog.full = r.active.Load, func() bool { return r.full }
 	r.gate.strained = func() bool { return false }
 	r.crowded.Store(crowded)
 	r.gate.spacer.Policy = spacing.Processors(r.crowded.Load)
@@ -176,19 +176,35 @@ func TestOnlyABacklogClosesTheGateBeforeTheNodeIsCrowded(t *testing.T) {
 	for name, c := range map[string]struct {
 		clients       int
 		takes         time.Duration
-		busy, grouped bool
+		full, grouped bool
 	}{
-		"many slow writes on a busy node": {2 * backlogWrites, backlogTime, true, true},
-		"a distant leader":                {2 * backlogWrites, backlogTime, false, false},
-		"few writers":                     {backlogWrites - 1, backlogTime, true, false},
-		"quick writes":                    {2 * backlogWrites, backlogTime - time.Millisecond, true, false},
+		"many slow writes on full processors": {2 * backlogWrites, backlogTime, true, true},
+		"a distant leader":                    {2 * backlogWrites, backlogTime, false, false},
+		"few writers":                         {backlogWrites - 1, backlogTime, true, false},
+		"quick writes":                        {2 * backlogWrites, backlogTime - time.Millisecond, true, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			r := newGateRun(false)
-			r.takes, r.busy = c.takes, c.busy
+			r.takes, r.full = c.takes, c.full
 			r.inTurn(c.clients, 3*time.Second)
 			if c.grouped && r.delayed < r.writes/2 || !c.grouped && r.delayed > 0 {
 				t.Errorf("%s: %d of %d writes waited", name, r.delayed, r.writes)
+			}
+		})
+	}
+}
+
+func TestABacklogCostsClientsThatWaitAQuarterAtWorst(t *testing.T) {
+	for _, takes := range []time.Duration{backlogTime + time.Millisecond, backlogTime + spacing.Beat + time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			free, gated := newGateRun(false), newGateRun(false)
+			free.takes, gated.takes, gated.full = takes, takes, true
+			gated.gate.strained = func() bool { return true }
+
+			free.inTurn(2*backlogWrites, 10*time.Second)
+			gated.inTurn(2*backlogWrites, 10*time.Second)
+			if gated.writes < free.writes*3/4 {
+				t.Errorf("with writes of %v, the clients wrote %d claims, and %d through an open gate", takes, gated.writes, free.writes)
 			}
 		})
 	}

@@ -73,7 +73,7 @@ type Store interface {
 	ExpirySetting() expiry.State
 }
 
-// Config is what a Writer is made of. Only Inspector, Crowded, Busy, Strained and Tracer may be nil.
+// Config is what a Writer is made of. Only Inspector, Crowded, Full, Strained and Tracer may be nil.
 type Config struct {
 	Store Store
 	Open  query.Opener[View]
@@ -82,9 +82,9 @@ type Config struct {
 	// Inspector judges claims before they are proposed, given the Trust in their signers.
 	Inspector Inspector
 	Trust     func(context.Context) (*trust.Scores, error)
-	// Crowded reports whether the node lacks processor time for its reads or its background work, Busy whether
-	// it has little to spare at this moment, and Strained whether a lasting stream of writes leaves it hardly any.
-	Crowded, Busy, Strained func() bool
+	// Crowded reports whether the node lacks processor time for its reads or its background work, Full whether
+	// it has hardly any to spare at this moment, and Strained whether a lasting stream of writes keeps bringing that about.
+	Crowded, Full, Strained func() bool
 	// AcceptV1 admits signatures of version 1, which do not cover the object.
 	AcceptV1 bool
 	// Now is this node's clock, in unix seconds.
@@ -114,7 +114,7 @@ type Writer struct {
 // New returns a Writer.
 func New(config Config) *Writer {
 	config.Tracer = tracing.OrNone(config.Tracer)
-	for _, sign := range []*func() bool{&config.Crowded, &config.Busy, &config.Strained} {
+	for _, sign := range []*func() bool{&config.Crowded, &config.Full, &config.Strained} {
 		if *sign == nil {
 			*sign = func() bool { return false }
 		}
@@ -123,7 +123,7 @@ func New(config Config) *Writer {
 	w := &Writer{config: config, metrics: newMetrics(), historyLock: make(chan struct{}, 1), schemaLock: make(chan struct{}, 1)}
 	w.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, w.verification()) }
 	w.gate.check, w.gate.spacer.Policy = w.verifier.check, spacing.Processors(config.Crowded)
-	w.gate.backlog.underWay, w.gate.backlog.busy, w.gate.strained = w.verifier.requests.Load, config.Busy, config.Strained
+	w.gate.backlog.underWay, w.gate.backlog.full, w.gate.strained = w.verifier.requests.Load, config.Full, config.Strained
 	return w
 }
 

@@ -16,19 +16,35 @@ import (
 // beatPatience is how far apart the groups of two nodes may arrive and still share a log entry.
 const beatPatience = 8 * time.Millisecond
 
-// gateArrivals has the time of the last gathered write of each node, under an empty name for this one.
-type gateArrivals map[string]time.Time
+// gateArrivals has the last gathered write of each node, under an empty name for this one.
+type gateArrivals map[string]gateArrival
 
-// expects reports whether a node's next group is due around a time, which is one or two beats after its last. It
-// compares only times of this node, so a node whose clock differs by more than beatPatience is just not waited for.
+type gateArrival struct {
+	at time.Time
+	// interval is two beats for a node that leaves out every other one.
+	interval time.Duration
+}
+
+// note takes a gathered write of a node.
+func (g gateArrivals) note(node string, now time.Time) {
+	last := g[node]
+	switch since := now.Sub(last.at); {
+	case since < beatPatience: // of the same group
+		g[node] = gateArrival{now, last.interval}
+	case since.Round(spacing.Beat) == 2*spacing.Beat:
+		g[node] = gateArrival{now, 2 * spacing.Beat}
+	default:
+		g[node] = gateArrival{now, spacing.Beat}
+	}
+}
+
+// expects reports whether a node's next group is due around a time. It compares only times of this node, so a node
+// whose clock differs by more than beatPatience is just not waited for.
 func (g gateArrivals) expects(around time.Time) bool {
-	maps.DeleteFunc(g, func(_ string, last time.Time) bool {
-		return around.Sub(last.Add(2*spacing.Beat)) > beatPatience
-	})
+	maps.DeleteFunc(g, func(_ string, last gateArrival) bool { return around.Sub(last.at) > 3*spacing.Beat })
 
 	for _, last := range g {
-		since := around.Sub(last)
-		if (since-spacing.Beat).Abs() < beatPatience || (since-2*spacing.Beat).Abs() < beatPatience {
+		if around.Sub(last.at.Add(last.interval)).Abs() < beatPatience {
 			return true
 		}
 	}

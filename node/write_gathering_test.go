@@ -107,11 +107,11 @@ func TestGatheredWritesShareACommit(t *testing.T) {
 }
 
 // beatRun sends a batcher the groups of some nodes' gates for a second, each at its offset from the beat. The first
-// node is the batcher's own. It returns the commits after the first three beats, and the longest wait among them.
+// node is the batcher's own. It returns the commits after the first two beats, and the longest wait among them.
 func beatRun(t *testing.T, offsets []time.Duration, sends func(node, beat int) bool) (commits int, longest time.Duration) {
-	const beats = 53
+	const beats = 52
 	start := time.Now()
-	settled := func() bool { return time.Since(start) >= 3*spacing.Beat }
+	settled := func() bool { return time.Since(start) >= 2*spacing.Beat }
 	b := newBatcher(100, func(group []*writeRequest) writeReply {
 		if settled() {
 			commits++
@@ -140,7 +140,7 @@ func beatRun(t *testing.T, offsets []time.Duration, sends func(node, beat int) b
 				}
 
 				mu.Lock()
-				if beat >= 3 {
+				if beat >= 2 {
 					longest = max(longest, time.Since(sent))
 				}
 				mu.Unlock()
@@ -164,7 +164,7 @@ func TestTheGroupsOfAllNodesShareACommit(t *testing.T) {
 		"one node":                  {[]time.Duration{0}, always, 50, 0},
 		"three nodes":               {[]time.Duration{0, ms, 2 * ms}, always, 50, 2 * ms},
 		"seven, the leader last":    {[]time.Duration{6 * ms, 0, ms, 2 * ms, 3 * ms, 4 * ms, 5 * ms}, always, 50, 6 * ms},
-		"every other beat":          {[]time.Duration{0, ms, 2 * ms}, func(_, beat int) bool { return beat%2 == 0 }, 25, 2 * ms},
+		"every other beat":          {[]time.Duration{0, ms, 2 * ms}, func(_, beat int) bool { return beat%2 == 1 }, 27, 2 * ms},
 		"none on the leader":        {[]time.Duration{0, ms, 2 * ms}, func(node, _ int) bool { return node > 0 }, 50, ms},
 		"a clock that differs":      {[]time.Duration{0, ms, 10 * ms}, always, 100, ms},
 		"two that are far apart":    {[]time.Duration{0, 10 * ms}, always, 100, 0},
@@ -176,6 +176,17 @@ func TestTheGroupsOfAllNodesShareACommit(t *testing.T) {
 				t.Errorf("%s: %d commits after up to %v, want %d and %v", name, commits, longest, c.commits, c.longest)
 			}
 		})
+	}
+}
+
+func TestANodeThatLeavesOutEveryOtherBeatIsNotExpectedOnThose(t *testing.T) {
+	g, start := gateArrivals{}, time.Now()
+	for _, at := range []time.Duration{0, 2 * spacing.Beat, 2*spacing.Beat + time.Millisecond} {
+		g.note("other", start.Add(at))
+	}
+
+	if g.expects(start.Add(3*spacing.Beat)) || !g.expects(start.Add(4*spacing.Beat)) || g.expects(start.Add(6*spacing.Beat)) {
+		t.Errorf("it is expected as %+v", g)
 	}
 }
 

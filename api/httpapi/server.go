@@ -118,7 +118,7 @@ func New(config Config) (*Server, error) {
 	s.writer = ingest.New(ingest.Config{
 		Store: attachedStore{s}, Open: func(ctx context.Context, c cluster.Consistency) (ingest.View, error) { return s.open(ctx, c) },
 		Engine: s.engine, Inspector: config.Inspector, Trust: s.trust, AcceptV1: config.AcceptV1, Now: s.now,
-		Crowded: s.budget.Crowded, Busy: s.budget.Busy, Strained: s.budget.Strained,
+		Crowded: s.budget.Crowded, Full: s.budget.Full, Strained: s.budget.Strained,
 		Timeout: config.RequestTimeout, Stopping: s.draining, Logger: config.Logger, Tracer: s.tracer,
 	})
 	s.attached.Store(&storeWithNode{})

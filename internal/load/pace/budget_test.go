@@ -6,6 +6,7 @@ import (
 	"math"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -70,18 +71,20 @@ func TestWorkersGetLeastWhileALastingStreamFillsTheProcessors(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			b := c.budget(2)
-			b.full = func() bool { return c.full }
+			var full atomic.Bool
+			full.Store(c.full)
+			b.full = full.Load
 			w := b.Worker(Search, func() bool { return c.awaited })
 
 			work(t, w, c.since)
 			if worked, _ := work(t, w, time.Second); math.Abs(worked.Seconds()/c.want-1) > 0.05 {
 				t.Errorf("%s: the worker got %v of a second, want %.3f s", name, worked, c.want)
 			}
-			if want := c.full && c.writes > 0 && c.since > lasting; b.Strained() != want || !b.Busy() {
-				t.Errorf("%s: strained is %t, and busy %t", name, b.Strained(), b.Busy())
+			if want := c.full && c.writes > 0 && c.since > lasting; b.Strained() != want || b.Full() != c.full {
+				t.Errorf("%s: strained is %t, and full %t", name, b.Strained(), b.Full())
 			}
 
-			c.full = false
+			full.Store(false)
 			work(t, w, lasting+time.Second)
 			if b.Strained() {
 				t.Errorf("%s: the strain has not ended", name)

@@ -66,7 +66,7 @@ func (s *system) readGroups(r busySignals, ran float64) {
 	for i, folder := range folders {
 		if quota, period, _ := strings.Cut(s.text(folder+"/cpu.max"), " "); number(quota) > 0 {
 			stat := s.text(folder + "/cpu.stat")
-			r["quota "+folder] = busySignal{number(field(stat, "usage_usec ")) / 1e6, busyShare * number(quota) / number(period)}
+			r[quotaPrefix+folder] = busySignal{number(field(stat, "usage_usec ")) / 1e6, busyShare * number(quota) / number(period)}
 			r["throttled "+folder] = busySignal{number(field(stat, "throttled_usec ")) / 1e6, waitingShare}
 		}
 		if i > 0 {
@@ -86,7 +86,7 @@ func (s *system) readGroups(r busySignals, ran float64) {
 			if counted == limited && i < len(accounts) { // version 1 may count in another hierarchy than it limits
 				used = number(s.text(accounts[i]+"/cpuacct.usage")) / 1e9
 			}
-			r["quota "+folder] = busySignal{used, busyShare * quota / number(s.text(folder+"/cpu.cfs_period_us"))}
+			r[quotaPrefix+folder] = busySignal{used, busyShare * quota / number(s.text(folder+"/cpu.cfs_period_us"))}
 			r["throttled "+folder] = busySignal{number(field(s.text(folder+"/cpu.stat"), "throttled_time ")) / 1e9, waitingShare}
 		}
 		if i == 0 {

@@ -105,13 +105,15 @@ func TestWhatMakesTheProcessorsFull(t *testing.T) {
 		later edit
 		full  bool
 	}{
-		"nine tenths are in use":     {edit{"proc/stat", before, "cpu0 1080 0 510 90010 0 0 0 0"}, true},
-		"eight tenths are in use":    {edit{"proc/stat", before, "cpu0 1070 0 510 90020 0 0 0 0"}, false},
-		"the host takes the rest":    {edit{"proc/stat", before, "cpu0 1070 0 510 90000 0 0 0 20"}, true},
-		"the container is throttled": {edit{"cpu.stat", "throttled_usec 70000", "throttled_usec 270000"}, false},
+		"nine tenths are in use":    {edit{"proc/stat", before, "cpu0 1080 0 510 90010 0 0 0 0"}, true},
+		"eight tenths are in use":   {edit{"proc/stat", before, "cpu0 1070 0 510 90020 0 0 0 0"}, false},
+		"the host takes the rest":   {edit{"proc/stat", before, "cpu0 1070 0 510 90000 0 0 0 20"}, true},
+		"nine tenths of the quota":  {edit{"cpu.stat", "usage_usec 12000000", "usage_usec 12450000"}, true},
+		"eight tenths of the quota": {edit{"cpu.stat", "usage_usec 12000000", "usage_usec 12400000"}, false},
+		"throttled in bursts":       {edit{"cpu.stat", "throttled_usec 70000", "throttled_usec 270000"}, false},
 	} {
 		earlier, later := recorded(t, "docker-v2", nil), recorded(t, "docker-v2", []edit{c.later})
-		if got := later.fullSince(earlier); got != c.full || !later.busySince(earlier, time.Second) {
+		if got := later.fullSince(earlier, time.Second); got != c.full || !later.busySince(earlier, time.Second) {
 			t.Errorf("%s: full is %t, from %v to %v", name, got, earlier, later)
 		}
 	}

@@ -291,6 +291,18 @@ func TestABacklogIsSpacedAndCountsForNothing(t *testing.T) {
 	}
 }
 
+func TestALoadThatEndsInABacklogDelaysNoLaterWriter(t *testing.T) {
+	g := provenGate(t)
+	g.backlogged = true
+	g.write(2*ms, time.Second)
+
+	g.backlogged = false
+	g.stall(time.Hour)
+	if !g.due.IsZero() {
+		t.Error("the next write has to wait")
+	}
+}
+
 func TestAShortfallThatLastsEndsSpacing(t *testing.T) {
 	g := provenGate(t)
 	if open := g.write(10*ms, 5*time.Second); open < 3700*ms {
