@@ -17,9 +17,6 @@ import (
 // evictionAge is how long a connection may wait for a request and still count as in use.
 const evictionAge = 500 * time.Millisecond
 
-// shortestPatience is how long a client must have waited for its closing to mean that it has left.
-const shortestPatience = 500 * time.Millisecond
-
 // acceptsInARow is how many new connections may come before the work that is ready. Otherwise a flood of them would
 // stand in Go's scheduler, and every step of a request would wait behind it until its client has left.
 const acceptsInARow = 16
@@ -53,8 +50,6 @@ type limitedListener struct {
 	accepted int
 	// skipping says that the last connection was unwanted.
 	skipping bool
-	// hello takes the first bytes of a connection. Post-quantum keys make a TLS hello nearly that long.
-	hello [2 << 10]byte
 }
 
 // Listener prepares a listener for a server of HTTPServer. It bounds the connections by Config.MaxConnections, and
@@ -94,6 +89,7 @@ func (l *limitedListener) nextWanted() (net.Conn, error) {
 	for {
 		if l.skipping {
 			if conn := l.skipUnwanted(); conn != nil {
+				l.skipping = false
 				return conn, nil
 			}
 		}

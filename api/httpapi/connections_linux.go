@@ -6,8 +6,12 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/crypto/cryptobyte"
 	"golang.org/x/sys/unix"
 )
+
+// shortestPatience is how long a client must have waited for its closing to mean that it has left.
+const shortestPatience = 500 * time.Millisecond
 
 // isUnwanted reports whether a new connection is to be closed unread.
 func (l *limitedListener) isUnwanted(conn net.Conn) (unwanted bool) {
@@ -23,8 +27,36 @@ func (l *limitedListener) isUnwantedSocket(fd int) bool {
 		return false
 	}
 
-	n, _, err := unix.Recvfrom(fd, l.hello[:], unix.MSG_PEEK|unix.MSG_DONTWAIT)
-	return err == nil && l.server.turnsHandshakeAway(l.hello[:n])
+	var hello [2 << 10]byte // post-quantum keys make one nearly that long
+	n, _, err := unix.Recvfrom(fd, hello[:], unix.MSG_PEEK|unix.MSG_DONTWAIT)
+	return err == nil && l.server.turnsHandshakeAway(hello[:n])
+}
+
+// turnsHandshakeAway reports whether a connection that begins with some bytes is the surplus of a flood. Probes name
+// no host, and always get into the line.
+func (s *Server) turnsHandshakeAway(hello []byte) bool {
+	return s.config.Line != nil && namesHost(hello) && s.turnAway(handshakeRequest(true), s.connections.describe()) != nil
+}
+
+// namesHost reports whether the beginning of a TLS connection has the extension server_name (RFC 8446, section 4.1.2).
+// crypto/tls would tell only at ten times the cost.
+func namesHost(hello cryptobyte.String) bool {
+	const headersAndRandom, serverName = 5 + 4 + 2 + 32, 0
+
+	var skipped cryptobyte.String
+	atExtensions := hello.Skip(headersAndRandom) &&
+		hello.ReadUint8LengthPrefixed(&skipped) && // the session
+		hello.ReadUint16LengthPrefixed(&skipped) && // cipher suites
+		hello.ReadUint8LengthPrefixed(&skipped) && // compression methods
+		hello.Skip(2)
+
+	var extension uint16
+	for atExtensions && hello.ReadUint16(&extension) && hello.ReadUint16LengthPrefixed(&skipped) {
+		if extension == serverName {
+			return true
+		}
+	}
+	return false
 }
 
 // skipUnwanted closes the unwanted connections at the head of the kernel's backlog, for a third of what that costs

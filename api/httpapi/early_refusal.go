@@ -149,8 +149,8 @@ func (c *screenedConn) respond(response []byte) error {
 	return err
 }
 
-// refuseEarly writes the refusal of a request that is turned away, and then calls a function. A browser's request needs the headers of CORS, and
-// a watch may need a stream, so those take the long way.
+// refuseEarly writes the refusal of a request that is turned away, and then calls a function. A browser's request needs
+// the headers of CORS, and a watch may need a stream, so those take the long way.
 func (s *Server) refuseEarly(w http.ResponseWriter, r *http.Request, then func(*call)) bool {
 	ctx := s.echo.AcquireContext()
 	defer s.echo.ReleaseContext(ctx)

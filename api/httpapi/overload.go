@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/labstack/echo/v4"
-	"golang.org/x/crypto/cryptobyte"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -211,33 +210,6 @@ func (s *Server) awaitHandshakeTurn(hello *tls.ClientHelloInfo) (*tls.Config, er
 
 func handshakeRequest(byName bool) overload.Request {
 	return overload.Request{Sender: overload.Sender{Handshakes: true}, Kind: overload.Kind{ByName: byName}, Arrived: time.Now()}
-}
-
-// turnsHandshakeAway reports whether a connection that begins with some bytes is the surplus of a flood. Probes name
-// no host, and always get into the line.
-func (s *Server) turnsHandshakeAway(hello []byte) bool {
-	return s.config.Line != nil && namesHost(hello) && s.turnAway(handshakeRequest(true), s.connections.describe()) != nil
-}
-
-// namesHost reports whether the beginning of a TLS connection has the extension server_name (RFC 8446, section 4.1.2).
-// crypto/tls would tell only at ten times the cost.
-func namesHost(hello cryptobyte.String) bool {
-	const headersAndRandom, serverName = 5 + 4 + 2 + 32, 0
-
-	var skipped cryptobyte.String
-	atExtensions := hello.Skip(headersAndRandom) &&
-		hello.ReadUint8LengthPrefixed(&skipped) && // the session
-		hello.ReadUint16LengthPrefixed(&skipped) && // cipher suites
-		hello.ReadUint8LengthPrefixed(&skipped) && // compression methods
-		hello.Skip(2)
-
-	var extension uint16
-	for atExtensions && hello.ReadUint16(&extension) && hello.ReadUint16LengthPrefixed(&skipped) {
-		if extension == serverName {
-			return true
-		}
-	}
-	return false
 }
 
 // gotNoTurn reports whether the line has refused a request. It logs a summary of those.

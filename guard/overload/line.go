@@ -180,6 +180,7 @@ func (l *Line) arrive(now time.Time) (admitted, hasTurn bool) {
 	l.keepChecking(now)
 
 	if now.Before(l.bypassUntil) {
+		l.trend.begun++
 		return true, false
 	}
 	if l.taken == l.turns {
@@ -187,6 +188,7 @@ func (l *Line) arrive(now time.Time) (admitted, hasTurn bool) {
 	}
 
 	l.taken++
+	l.trend.begun++
 	return true, true
 }
 
@@ -287,10 +289,11 @@ func (l *Line) check() {
 
 // refuseIfOverloaded refuses the requests that arrived maxWait ago. The caller holds mu.
 func (l *Line) refuseIfOverloaded(now time.Time) {
-	l.trend.noteGap(now.Sub(l.lastCheck), now)
+	gap := now.Sub(l.lastCheck)
+	l.trend.noteGap(gap, now)
+	l.trend.noteCheck(l.queue.length(), gap, now)
 	l.lastCheck = now
 	l.turnsBefore, l.turnsNow = l.turnsNow, 0
-	l.trend.noteCheck(l.queue.length(), l.turnsBefore, now)
 
 	if l.queue.length() == 0 || !l.trend.isOverloaded(l.queue.length(), l.queue.oldest().since, now) {
 		return

@@ -2,6 +2,7 @@ package overload
 
 import (
 	"context"
+	"strconv"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -115,6 +116,41 @@ func TestASteepFloodIsTurnedAwayBeforeAnyOfItHasWaitedLong(t *testing.T) {
 			t.Errorf("%d connections were opened, and %d requests were served", p.open, p.served[flood])
 		}
 	})
+}
+
+func TestAShortStallAtHalfTheCapacityTurnsNothingAway(t *testing.T) {
+	for _, stall := range []time.Duration{400 * time.Millisecond, 600 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newClientPool(t, 4096)
+			stallsAt := time.Now().Add(2 * time.Second)
+			p.yield = func() {
+				if since := time.Since(stallsAt); since >= 0 && since < stall {
+					time.Sleep(stall - since) // the timer goes on, and sees the line grow
+				}
+				time.Sleep(time.Second / (10 * capacity))
+			}
+
+			p.stream(flood, 5, 5*time.Second)
+			p.clients.Wait()
+			if count := p.takeTurnedAway(); count > 0 {
+				t.Errorf("after a stall of %v, %d requests were turned away", stall, count)
+			}
+		})
+	}
+}
+
+func TestAFewHandshakesAreNotTurnedAwayAmongManySenders(t *testing.T) {
+	var q queue
+	for i := range 100 {
+		q.add(Request{Sender: Sender{APIKey: strconv.Itoa(i)}}, time.Now())
+	}
+
+	for waiting := 1; waiting <= 2*shortLine; waiting++ {
+		q.add(dials, time.Now())
+		if got := q.hasItsShare(dials, 2*shortLine); got != (waiting > shortLine) {
+			t.Errorf("%d handshakes are their share: %t", waiting, got)
+		}
+	}
 }
 
 func TestManyRefusalsEndATermOnlyIfNoMoreConnectionsWereNeeded(t *testing.T) {

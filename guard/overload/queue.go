@@ -93,7 +93,12 @@ func (q *queue) hasItsShare(request Request, length int) bool {
 		waiting += l.waiters.Len()
 		ofKind = ofKind || l.kind == request.Kind
 	}
-	return ofKind && waiting > max(length/len(q.senders), 1)
+
+	least := 1
+	if request.Sender.Handshakes { // those of all other clients are among them
+		least = shortLine
+	}
+	return ofKind && waiting > max(length/len(q.senders), least)
 }
 
 // oldest returns nil if no request is waiting.

@@ -7,8 +7,10 @@ const (
 	// request for every so many turns. At half of a node's capacity, it shrinks by one for every two.
 	turnsPerGain = 8
 	// minRises is at how many checks in a row a line must have grown to be judged before anybody has waited long.
-	// A backlog comes at once, or after a pause.
 	minRises = 4
+	// rateMemory is how much of a high rate is remembered at the next check. A stall then looks like an overload only
+	// when it is as long as a pause.
+	rateMemory = 0.95
 	// minPause is how far apart two checks must be to show that the process was paused. A CPU limit stops it for less.
 	minPause = 700 * time.Millisecond
 	// graceFactor is how many times as long as a pause the node may take to catch up with it. At half of its
@@ -29,6 +31,10 @@ type trend struct {
 	turnsSincePeak int
 	// lastLength is that at the last check, and rises counts the checks in a row at which it had grown.
 	lastLength, rises int
+	// begun counts the requests that have begun since that check. bestRate is the most a second between two
+	// recent checks.
+	begun    int
+	bestRate float64
 	// overloaded stays true until the line is empty, because refusals shorten it too.
 	overloaded bool
 	// graceUntil is the end of the time in which the line may grow, because the node is still reading the
@@ -42,9 +48,14 @@ func (t *trend) noteLength(length int, now time.Time) {
 	}
 }
 
-func (t *trend) noteTurn() { t.turnsSincePeak++ }
+func (t *trend) noteTurn() {
+	t.turnsSincePeak++
+	t.begun++
+}
 
-func (t *trend) noteEmpty() { *t = trend{graceUntil: t.graceUntil} }
+func (t *trend) noteEmpty() {
+	*t = trend{graceUntil: t.graceUntil, begun: t.begun, bestRate: t.bestRate}
+}
 
 // noteGap takes the time between two checks.
 func (t *trend) noteGap(gap time.Duration, now time.Time) {
@@ -54,16 +65,22 @@ func (t *trend) noteGap(gap time.Duration, now time.Time) {
 	}
 }
 
-// noteCheck takes the length of the line, and the turns since the last check. A line that keeps growing beyond what
-// the turns of maxWait can serve is overloaded. Clients that do not wait would meanwhile open a connection for each request.
-func (t *trend) noteCheck(length, turns int, now time.Time) {
+// noteCheck takes the length of the line, and the time since the last check. A line is overloaded if it keeps growing
+// beyond what the node has lately begun in maxWait. To wait for more proof would
+// make clients that do not wait open a connection for each request.
+func (t *trend) noteCheck(length int, gap time.Duration, now time.Time) {
+	if gap < checkInterval/2 { // a late timer
+		return
+	}
+	t.begun, t.bestRate = 0, max(float64(t.begun)/gap.Seconds(), rateMemory*t.bestRate)
+
 	t.rises++
 	if length <= t.lastLength || now.Before(t.graceUntil) {
 		t.rises = 0
 	}
 	t.lastLength = length
 
-	if t.rises >= minRises && length > max(2*shortLine, turns*int(maxWait/checkInterval)) {
+	if t.rises >= minRises && length > max(2*shortLine, int(t.bestRate*maxWait.Seconds())) {
 		t.overloaded = true
 	}
 }
