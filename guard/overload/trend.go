@@ -66,8 +66,8 @@ func (t *trend) noteGap(gap time.Duration, now time.Time) {
 }
 
 // noteCheck takes the length of the line, and the time since the last check. A line is overloaded if it keeps growing
-// beyond what the node has lately begun in maxWait. To wait for more proof would
-// make clients that do not wait open a connection for each request.
+// beyond what the node has lately begun in maxWait. To wait for more proof would make clients that do not wait open
+// a connection for each request.
 func (t *trend) noteCheck(length int, gap time.Duration, now time.Time) {
 	if gap < checkInterval/2 { // a late timer
 		return
