@@ -101,7 +101,7 @@ func TestPowerFailureDuringARewrite(t *testing.T) {
 	var armed atomic.Bool
 	var mu sync.Mutex
 	var crashes []vfs.FS
-	f := withErasure(t, "state", errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
+	f := withErasure(t, "state", errorfs.Wrap(linkGuard{disk, &mu}, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if armed.Load() && (op.Kind == errorfs.OpRename || op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpRemove) {
 			mu.Lock()
 			defer mu.Unlock()
