@@ -39,7 +39,7 @@ func (s *Server) turnsHandshakeAway(hello []byte) bool {
 }
 
 // namesHost reports whether the beginning of a TLS connection has the extension server_name (RFC 8446, section 4.1.2).
-// crypto/tls would tell only at ten times the cost.
+// crypto/tls would tell only once the connection has been set up and read.
 func namesHost(hello cryptobyte.String) bool {
 	const headersAndRandom, serverName = 5 + 4 + 2 + 32, 0
 
@@ -59,8 +59,8 @@ func namesHost(hello cryptobyte.String) bool {
 	return false
 }
 
-// skipUnwanted closes the unwanted connections at the head of the kernel's backlog, for a third of what that costs
-// through package net. It returns the first other one, or nil if there is none yet.
+// skipUnwanted closes the unwanted connections at the head of the kernel's backlog, without the system calls with
+// which package net sets each one up. It returns the first other one, or nil if there is none yet.
 func (l *limitedListener) skipUnwanted() (conn net.Conn) {
 	withDescriptor(l.Listener, func(listening int) {
 		for {
