@@ -213,8 +213,8 @@ func TestNoTrialBeginsUnlessItIsWanted(t *testing.T) {
 // gate feeds a Spacer of Processors with the commits of a gate, on a simulated clock.
 type gate struct {
 	Spacer
-	now, due   time.Time
-	backlogged bool
+	now, due             time.Time
+	backlogged, strained bool
 }
 
 func newGate(wanted func() bool) *gate {
@@ -232,7 +232,7 @@ func (g *gate) write(every, length time.Duration) (open time.Duration) {
 			g.now = g.now.Add(every)
 			open += every
 		}
-		g.due = g.Next(Commit{Began: g.now, Claims: claims, Overlapped: true, Backlogged: g.backlogged})
+		g.due = g.Next(Commit{Began: g.now, Claims: claims, Overlapped: true, Backlogged: g.backlogged, Strained: g.strained})
 	}
 	return open
 }
@@ -320,6 +320,27 @@ func TestASlightShortfallTakesTheSuccessBack(t *testing.T) {
 	g := provenGate(t)
 	if open := g.write(2200*us, g.Policy.Trial); open == 0 || g.toleratedStall() > 0 {
 		t.Errorf("after a trial with a tenth fewer writes, the gate was open for %v and tolerates %v", open, g.toleratedStall())
+	}
+}
+
+func TestAFullNodeKeepsSpacingWhenOtherNodesTakeSomeOfItsWrites(t *testing.T) {
+	for name, c := range map[string]struct {
+		strained bool
+		every    time.Duration
+		keeps    bool
+	}{
+		"a fifth fewer":                 {true, 2500 * us, true},
+		"half as many":                  {true, 4 * ms, false},
+		"a fifth fewer, with idle time": {false, 2500 * us, false},
+	} {
+		g := newGate(nil)
+		g.strained = c.strained
+		g.write(2*ms, 600*ms)
+
+		g.strained = false // spacing has relieved it
+		if open := g.write(c.every, 30*time.Second); (open == 0) != c.keeps {
+			t.Errorf("%s: the gate was open for %v", name, open)
+		}
 	}
 }
 
