@@ -120,12 +120,7 @@ func (c *screenedConn) refuse(received []byte) (refused bool, err error) {
 	}
 
 	request.RemoteAddr = c.RemoteAddr().String()
-	refused = c.server.refuseEarly(e, request, func(answered *call) {
-		if request.ContentLength == 0 && c.server.config.Tracer == nil { // a trace needs a span for each
-			c.last.remember(received, e.response, answered)
-		}
-	})
-	if !refused {
+	if !c.writeRefusal(e, request, received) {
 		return false, nil
 	}
 	return true, c.respond(e.response)
@@ -149,27 +144,31 @@ func (c *screenedConn) respond(response []byte) error {
 	return err
 }
 
-// refuseEarly writes the refusal of a request that is turned away, and then calls a function. A browser's request needs
-// the headers of CORS, and a watch may need a stream, so those take the long way.
-func (s *Server) refuseEarly(w http.ResponseWriter, r *http.Request, then func(*call)) bool {
+// writeRefusal writes the refusal of a request that is turned away, and remembers that of a read. A browser's request
+// needs the headers of CORS, and a watch may need a stream, so those take the long way.
+func (c *screenedConn) writeRefusal(e *earlyExchange, r *http.Request, received []byte) bool {
+	s := c.server
 	ctx := s.echo.AcquireContext()
 	defer s.echo.ReleaseContext(ctx)
 
-	ctx.Reset(r, w)
+	ctx.Reset(r, e)
 	s.echo.Router().Find(r.Method, echo.GetPath(r), ctx)
 	if !s.waitingRoutes[[2]string{r.Method, ctx.Path()}] || ctx.Path() == watchPath || r.Header["Origin"] != nil {
 		return false
 	}
 
-	arrival := call{Context: ctx, server: s}
-	refusal := s.turnAway(arrival.arrivingRequest(), s.connections.describe())
+	arrival := (&call{Context: ctx, server: s}).arrivingRequest()
+	refusal := s.turnAway(arrival, s.connections.describe())
 	if refusal == nil {
 		return false
 	}
 
 	_ = s.observe(func(echo.Context) error { return refusal })(ctx) // observe answers every error itself
-	arrival.id = w.Header().Get(v1.HeaderRequestID)
-	then(&arrival)
+
+	if r.ContentLength == 0 && s.config.Tracer == nil { // a trace needs a span for each
+		c.last.request, c.last.counters = arrival, s.metrics.overloadCounters(ctx.Path())
+		c.last.remember(received, e.response, e.header.Get(v1.HeaderRequestID))
+	}
 	return true
 }
 

@@ -35,15 +35,14 @@ func splitAtQuery(request []byte) (head, tail []byte) {
 	return request[:begin], request[begin+length:]
 }
 
-// remember keeps a request and its response.
-func (r *lastRefusal) remember(received, response []byte, refused *call) {
+// remember keeps the bytes of a request and of its response, which has the given request id.
+func (r *lastRefusal) remember(received, response []byte, id string) {
 	head, tail := splitAtQuery(received)
 	r.head, r.tail, r.response = append(r.head[:0], head...), append(r.tail[:0], tail...), append(r.response[:0], response...)
-	r.request, r.counters = refused.arrivingRequest(), refused.server.metrics.overloadCounters(refused.Path())
 
 	r.id = r.id[:0]
-	if !bytes.Contains(received, []byte(refused.id)) {
-		r.id = append(r.id, refused.id...)
+	if !bytes.Contains(received, []byte(id)) {
+		r.id = append(r.id, id...)
 	}
 }
 
