@@ -5,8 +5,10 @@ import (
 	"crypto/tls"
 	"net"
 	"net/http"
+	"net/netip"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -28,6 +30,8 @@ type connections struct {
 	most    int
 	evicted prometheus.Counter
 	refused prometheus.Counter
+	// unaccepted is the length of the kernel's backlog when the last connection was taken from it.
+	unaccepted atomic.Int64
 
 	mu      sync.Mutex
 	open    map[net.Conn]*list.Element // nil while a request is under way
@@ -50,6 +54,11 @@ type limitedListener struct {
 	accepted int
 	// skipping says that the last connection was unwanted.
 	skipping bool
+	// refuser is for the connections of lastPeer that are refused as they are accepted.
+	refuser  refuser
+	lastPeer netip.Addr
+	// peeked has room for a small request, or for a TLS hello with post-quantum keys.
+	peeked [emptyBuffer]byte
 }
 
 // Listener prepares a listener for a server of HTTPServer. It bounds the connections by Config.MaxConnections, and
@@ -83,12 +92,14 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 	}
 }
 
-// nextWanted passes over connections whose clients have left, and over the surplus of a flood of TLS handshakes.
+// nextWanted passes over connections whose clients have left, and over the surplus of a flood of new connections.
 // Serving those would take long enough for the next clients to leave too.
 func (l *limitedListener) nextWanted() (net.Conn, error) {
 	for {
 		if l.skipping {
-			if conn := l.skipUnwanted(); conn != nil {
+			conn := l.skipUnwanted()
+			l.noteBacklog()
+			if conn != nil {
 				l.skipping = false
 				return conn, nil
 			}
@@ -99,6 +110,7 @@ func (l *limitedListener) nextWanted() (net.Conn, error) {
 			return nil, err
 		}
 
+		l.noteBacklog()
 		l.skipping = l.isUnwanted(conn)
 		if !l.skipping {
 			return conn, nil
@@ -193,7 +205,7 @@ func (c *connections) describe() connectionUse {
 
 	busy := len(c.open) - c.waiting.Len()
 	return connectionUse{
-		Connections: overload.Connections{Open: len(c.open), Scarce: busy > c.most-c.most/4},
+		Connections: overload.Connections{Open: len(c.open), Unaccepted: int(c.unaccepted.Load()), Scarce: busy > c.most-c.most/4},
 		atReserve:   busy > c.most-c.most/8,
 	}
 }

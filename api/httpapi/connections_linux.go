@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net"
+	"net/netip"
 	"os"
 	"syscall"
 	"time"
@@ -10,26 +11,69 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// shortestPatience is how long a client must have waited for its closing to mean that it has left.
+// shortestPatience is how long a client must have waited for its closing to mean that it has left. One that closes
+// its side at once may still read an answer.
 const shortestPatience = 500 * time.Millisecond
 
-// isUnwanted reports whether a new connection is to be closed unread.
+// longestBacklog is how long the connections of a flood may have waited to be accepted, and still be kept. Setting
+// one up costs several refusals, so the probes behind them would wait for seconds.
+const longestBacklog = 250 * time.Millisecond
+
+// isUnwanted reports whether a new connection is to be closed at once. It has then got its answer, if any.
 func (l *limitedListener) isUnwanted(conn net.Conn) (unwanted bool) {
 	withDescriptor(conn, func(fd int) { unwanted = l.isUnwantedSocket(fd) })
 	return unwanted
 }
 
 func (l *limitedListener) isUnwantedSocket(fd int) bool {
-	if wasGivenUp(fd, shortestPatience) {
+	age, closed := ageOf(fd)
+	switch {
+	case closed && age >= shortestPatience:
 		return true
+	case l.secure != nil:
+		return l.server.turnsHandshakeAway(l.peek(fd))
+	default:
+		return age >= longestBacklog && l.server.isScreening() && l.refuses(fd)
 	}
-	if l.secure == nil {
+}
+
+// refuses answers the request on a plain connection if it is turned away.
+func (l *limitedListener) refuses(fd int) bool {
+	peer := peerOf(fd)
+	if peer != l.lastPeer { // which may be the sender
+		l.lastPeer, l.refuser = peer, refuser{closes: true}
+	}
+	if !peer.IsValid() {
 		return false
 	}
 
-	var hello [2 << 10]byte // post-quantum keys make one nearly that long
-	n, _, err := unix.Recvfrom(fd, hello[:], unix.MSG_PEEK|unix.MSG_DONTWAIT)
-	return err == nil && l.server.turnsHandshakeAway(hello[:n])
+	request := l.peek(fd)
+	response := l.refuser.responseTo(l.server, request, net.TCPAddrFromAddrPort(netip.AddrPortFrom(peer, 0)))
+	if response == nil {
+		return false
+	}
+
+	_, _, _ = unix.Recvfrom(fd, request, unix.MSG_DONTWAIT)                        // or closing would reset the connection
+	_ = unix.Send(fd, response, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL|unix.MSG_MORE) // it leaves in one packet with the closing
+	return true
+}
+
+// peerOf returns the zero address if the peer has left.
+func peerOf(fd int) netip.Addr {
+	switch peer, _ := unix.Getpeername(fd); peer := peer.(type) {
+	case *unix.SockaddrInet4:
+		return netip.AddrFrom4(peer.Addr)
+	case *unix.SockaddrInet6:
+		return netip.AddrFrom16(peer.Addr).Unmap()
+	default:
+		return netip.Addr{}
+	}
+}
+
+// peek returns the first bytes that have arrived, and leaves them to be read.
+func (l *limitedListener) peek(fd int) []byte {
+	n, _, _ := unix.Recvfrom(fd, l.peeked[:], unix.MSG_PEEK|unix.MSG_DONTWAIT)
+	return l.peeked[:max(n, 0)]
 }
 
 // turnsHandshakeAway reports whether a connection that begins with some bytes is the surplus of a flood. Probes name
@@ -82,6 +126,15 @@ func (l *limitedListener) skipUnwanted() (conn net.Conn) {
 	return conn
 }
 
+// noteBacklog counts the connections that wait to be accepted, which Linux reports as a listener's unacknowledged segments.
+func (l *limitedListener) noteBacklog() {
+	withDescriptor(l.Listener, func(fd int) {
+		if info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO); err == nil {
+			l.server.connections.unaccepted.Store(int64(info.Unacked))
+		}
+	})
+}
+
 // withDescriptor does nothing for a socket that is simulated or closed.
 func withDescriptor(socket any, use func(fd int)) {
 	if system, ok := socket.(syscall.Conn); ok {
@@ -91,14 +144,13 @@ func withDescriptor(socket any, use func(fd int)) {
 	}
 }
 
-// wasGivenUp reports whether the client of a new connection has closed it after waiting in the kernel's backlog. A
-// client that closes its side at once may still read an answer.
-func wasGivenUp(fd int, minWait time.Duration) bool {
+// ageOf says how long ago a new connection was established, and whether its client has closed it.
+func ageOf(fd int) (age time.Duration, closed bool) {
 	info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
 	if err != nil {
-		return false // net/http finds out
+		return 0, false // net/http finds out
 	}
 
-	age := time.Duration(info.Last_data_sent) * time.Millisecond // nothing has been sent since it was established
-	return info.State != unix.BPF_TCP_ESTABLISHED && age >= minWait
+	age = time.Duration(info.Last_data_sent) * time.Millisecond // nothing has been sent since
+	return age, info.State != unix.BPF_TCP_ESTABLISHED
 }

@@ -3,45 +3,78 @@ package httpapi
 import (
 	"net"
 	"testing"
-	"time"
 
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
-func TestAConnectionIsGivenUpOnlyIfItsClientHasWaitedAndLeft(t *testing.T) {
+func TestAConnectionIsUnwantedOnlyIfItsClientHasWaitedAndLeft(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer listener.Close()
 
-	client, err := net.Dial("tcp", listener.Addr().String())
+	l := &limitedListener{server: new(Server)}
+	for _, leaves := range []bool{false, true} {
+		client, err := net.Dial("tcp", listener.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer client.Close()
+
+		conn, err := listener.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+
+		if leaves {
+			client.Close()
+		}
+
+		wait.For(t, "the connection is old", func() (isOld bool) {
+			unwanted := l.isUnwanted(conn)
+			withDescriptor(conn, func(fd int) { age, _ := ageOf(fd); isOld = age >= shortestPatience })
+			if unwanted && !isOld {
+				t.Error("a client that has not waited long has given up")
+			}
+			return isOld
+		})
+		if got := l.isUnwanted(conn); got != leaves {
+			t.Errorf("the client has left: %t, and its connection is unwanted: %t", leaves, got)
+		}
+	}
+}
+
+func TestTheListenerCountsTheConnectionsThatWait(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := client.Write([]byte("GET /livez HTTP/1.1\r\nHost: a\r\n\r\n")); err != nil {
-		t.Fatal(err)
-	}
-	conn, err := listener.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
+	defer listener.Close()
 
-	givenUpAfter := func(minWait time.Duration) (givenUp bool) {
-		withDescriptor(conn, func(fd int) { givenUp = wasGivenUp(fd, minWait) })
-		return givenUp
-	}
-	if givenUpAfter(0) {
-		t.Error("a client that is waiting has given up")
+	const waiting = 3
+	for range waiting {
+		client, err := net.Dial("tcp", listener.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer client.Close()
 	}
 
-	if err := client.Close(); err != nil {
-		t.Fatal(err)
-	}
-	wait.For(t, "the client has given up", func() bool { return givenUpAfter(20 * time.Millisecond) })
+	s := &Server{connections: newConnections(10)}
+	l := &limitedListener{Listener: listener, server: s}
+	wait.For(t, "all are in the backlog", func() bool { l.noteBacklog(); return s.connections.describe().Unaccepted == waiting })
 
-	if givenUpAfter(time.Hour) {
-		t.Error("a client that has not waited long has given up")
+	for left := waiting - 1; left >= 0; left-- {
+		conn, err := l.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+
+		if got := s.connections.describe().Unaccepted; got != left {
+			t.Errorf("%d connections count as unaccepted, want %d", got, left)
+		}
 	}
 }

@@ -8,3 +8,5 @@ import "net"
 func (*limitedListener) isUnwanted(net.Conn) bool { return false }
 
 func (*limitedListener) skipUnwanted() net.Conn { return nil }
+
+func (*limitedListener) noteBacklog() {}

@@ -37,7 +37,7 @@ type screenedConn struct {
 	server   *Server
 	// awaitsRequest says that net/http has answered a request, and has not read since.
 	awaitsRequest atomic.Bool
-	last          lastRefusal
+	refuser       refuser
 }
 
 // screenedTLSConn has the methods by which net/http recognises TLS.
@@ -91,48 +91,18 @@ func (c *screenedConn) Read(p []byte) (int, error) {
 			return n, err
 		}
 
-		refuse := c.refuse
-		if c.last.isRepeatedBy(p[:n]) {
-			refuse = c.refuseAgain
-		}
-
-		refused, err := refuse(p[:n])
-		if err != nil {
-			return 0, err
-		}
-		if !refused {
+		response := c.refuser.responseTo(c.server, p[:n], c.RemoteAddr())
+		if response == nil {
 			return n, nil
+		}
+		if err := c.respond(response); err != nil {
+			return 0, err
 		}
 		c.note(http.StateIdle)
 	}
 }
 
 func (s *Server) isScreening() bool { return time.Now().UnixNano() < s.screenUntil.Load() }
-
-// refuse answers a request if it is turned away.
-func (c *screenedConn) refuse(received []byte) (refused bool, err error) {
-	e := earlyExchanges.Get().(*earlyExchange) //nolint:forcetypeassert // the pool holds nothing else
-	defer earlyExchanges.Put(e)
-
-	request := e.parse(received)
-	if request == nil {
-		return false, nil
-	}
-
-	request.RemoteAddr = c.RemoteAddr().String()
-	if !c.writeRefusal(e, request, received) {
-		return false, nil
-	}
-	return true, c.respond(e.response)
-}
-
-// refuseAgain is refuse for a request like the last one.
-func (c *screenedConn) refuseAgain([]byte) (refused bool, err error) {
-	if c.server.turnAway(c.last.request, c.server.connections.describe()) == nil {
-		return false, nil
-	}
-	return true, c.respond(c.last.repeat())
-}
 
 func (c *screenedConn) respond(response []byte) error {
 	// The connection is idle again, also if its client reads nothing.
@@ -144,10 +114,40 @@ func (c *screenedConn) respond(response []byte) error {
 	return err
 }
 
+// refuser makes the early refusals for one peer.
+type refuser struct {
+	last lastRefusal
+	// closes says that a connection ends with its refusal.
+	closes bool
+}
+
+// responseTo returns nil unless some bytes are a request that is turned away. The result is valid until the next call.
+func (f *refuser) responseTo(s *Server, received []byte, peer net.Addr) []byte {
+	if f.last.isRepeatedBy(received) {
+		if s.turnAway(f.last.request, s.connections.describe()) == nil {
+			return nil
+		}
+		return f.last.repeat()
+	}
+
+	e := earlyExchanges.Get().(*earlyExchange) //nolint:forcetypeassert // the pool holds nothing else
+	defer earlyExchanges.Put(e)
+
+	request := e.parse(received)
+	if request == nil {
+		return nil
+	}
+
+	request.RemoteAddr = peer.String()
+	if !f.writeRefusal(s, e, request, received) {
+		return nil
+	}
+	return bytes.Clone(e.response)
+}
+
 // writeRefusal writes the refusal of a request that is turned away, and remembers that of a read. A browser's request
 // needs the headers of CORS, and a watch may need a stream, so those take the long way.
-func (c *screenedConn) writeRefusal(e *earlyExchange, r *http.Request, received []byte) bool {
-	s := c.server
+func (f *refuser) writeRefusal(s *Server, e *earlyExchange, r *http.Request, received []byte) bool {
 	ctx := s.echo.AcquireContext()
 	defer s.echo.ReleaseContext(ctx)
 
@@ -163,11 +163,14 @@ func (c *screenedConn) writeRefusal(e *earlyExchange, r *http.Request, received 
 		return false
 	}
 
+	if f.closes {
+		e.header.Set("Connection", "close")
+	}
 	_ = s.observe(func(echo.Context) error { return refusal })(ctx) // observe answers every error itself
 
 	if r.ContentLength == 0 && s.config.Tracer == nil { // a trace needs a span for each
-		c.last.request, c.last.counters = arrival, s.metrics.overloadCounters(ctx.Path())
-		c.last.remember(received, e.response, e.header.Get(v1.HeaderRequestID))
+		f.last.request, f.last.counters = arrival, s.metrics.overloadCounters(ctx.Path())
+		f.last.remember(received, e.response, e.header.Get(v1.HeaderRequestID))
 	}
 	return true
 }

@@ -22,9 +22,10 @@
 //     newest once they have waited for 200 ms, because its client is the most likely to be still there.
 //     TLS handshakes count as one sender, which gets at least every ninth turn, because probes are among them.
 //     The first one that names no host, as a probe's does, goes before the others.
-//   - Whether the node is overloaded, or is only working off a backlog (trend.go).
+//   - Whether the node is overloaded, or is only working off a backlog (trend.go). Connections that wait to be accepted
+//     count as part of the line.
 //   - Whether the clients go on sending while their requests wait (openloop.go). Their surplus is then refused on
-//     arrival, which costs least and gives them their connections back.
+//     arrival, which costs least and gives them their connections back. The surplus that is waiting by then is refused at once.
 //   - The log's summary of the refusals, by sender (summary.go).
 //
 // # Invariants
@@ -40,8 +41,8 @@
 //
 // # What it cannot do
 //
-// Reading and refusing a request costs about a sixth of a cached answer, mostly in the kernel, and a new connection
-// costs more. So refusals alone take all CPU time once clients offer about six times as many such answers as the node can give.
+// Reading and refusing a request costs a fifth to a third of a cached answer, mostly in the kernel, and a new connection
+// costs more. So refusals alone take all CPU time once clients offer three to five times as many such answers as the node can give.
 // Only the kernel could drop requests for less, and it would drop the probes with them.
 //
 // # What it must never do

@@ -63,6 +63,9 @@ type Line struct {
 	summary     summary
 	// turnsNow counts the turns since the last check, and turnsBefore those between the last two.
 	turnsNow, turnsBefore int
+	// unaccepted is the last number of Connections.Unaccepted. Their requests belong to the line, and a node that is
+	// short of CPU time takes long to read them.
+	unaccepted int
 
 	// timer calls check. It is nil until the first request.
 	timer *time.Timer
@@ -149,9 +152,18 @@ func (l *Line) TurnAway(request Request, connections Connections) error {
 
 	now := time.Now()
 	l.keepChecking(now)
+	l.unaccepted = connections.Unaccepted
 
-	waitingHurts := l.openLoop.isSeen(connections, &l.trend, now) || connections.Scarce
+	wasSeen := l.openLoop.seen
+	isSeen := l.openLoop.isSeen(connections, &l.trend, now)
 	enough := max(2*shortLine, l.turnsBefore) // to last until the next check
+	if isSeen && !wasSeen {
+		for _, w := range l.queue.surplus(enough) { // their clients need the connections
+			l.refuse(w)
+		}
+	}
+
+	waitingHurts := isSeen || connections.Scarce
 	if !waitingHurts || !l.queue.hasItsShare(request, enough) {
 		return nil
 	}
@@ -291,7 +303,7 @@ func (l *Line) check() {
 func (l *Line) refuseIfOverloaded(now time.Time) {
 	gap := now.Sub(l.lastCheck)
 	l.trend.noteGap(gap, now)
-	l.trend.noteCheck(l.queue.length(), gap, now)
+	l.trend.noteCheck(l.queue.length()+l.unaccepted, gap, now)
 	l.lastCheck = now
 	l.turnsBefore, l.turnsNow = l.turnsNow, 0
 

@@ -15,6 +15,8 @@ const (
 // Connections describes those that clients have to the node.
 type Connections struct {
 	Open int
+	// Unaccepted counts those that wait in the kernel's backlog, if that is known.
+	Unaccepted int
 	// Scarce says that most of the allowed ones have a request under way.
 	Scarce bool
 }

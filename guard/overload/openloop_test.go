@@ -17,6 +17,8 @@ type clientPool struct {
 	*node
 	// allowed is the number of connections of which three quarters are scarce.
 	allowed int
+	// unacceptedEach is how many connections wait to be accepted for each open one.
+	unacceptedEach int
 
 	mu         sync.Mutex
 	open, busy int
@@ -32,7 +34,7 @@ func (p *clientPool) send(request Request) {
 	p.mu.Lock()
 	p.busy++
 	p.open = max(p.open, p.busy)
-	connections := Connections{Open: p.open, Scarce: p.busy > p.allowed*3/4}
+	connections := Connections{Open: p.open, Unaccepted: p.unacceptedEach * p.open, Scarce: p.busy > p.allowed*3/4}
 	p.mu.Unlock()
 
 	arrived := Request{Sender: request.Sender, Kind: request.Kind, Arrived: time.Now()}
@@ -116,6 +118,35 @@ func TestASteepFloodIsTurnedAwayBeforeAnyOfItHasWaitedLong(t *testing.T) {
 			t.Errorf("%d connections were opened, and %d requests were served", p.open, p.served[flood])
 		}
 	})
+}
+
+func TestAFloodGetsItsConnectionsBackOnceItIsNoticed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newClientPool(t, 4096)
+		p.stream(flood, 8, maxWait*3/4)
+
+		p.mu.Lock()
+		if p.busy > 3*shortLine || p.open < 2*capacity {
+			t.Errorf("%d of %d connections are busy", p.busy, p.open)
+		}
+		p.mu.Unlock()
+		p.clients.Wait()
+	})
+}
+
+func TestConnectionsThatWaitToBeAcceptedBelongToTheLine(t *testing.T) {
+	for unacceptedEach, wantRefusals := range map[int]bool{0: false, 5: true} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newClientPool(t, 4096)
+			p.unacceptedEach = unacceptedEach
+			p.stream(flood, 2, maxWait*9/10)
+
+			if count := p.takeTurnedAway(); (count > 0) != wantRefusals {
+				t.Errorf("with %d unaccepted connections for each open one, %d requests were turned away", unacceptedEach, count)
+			}
+			p.clients.Wait()
+		})
+	}
 }
 
 func TestAShortStallAtHalfTheCapacityTurnsNothingAway(t *testing.T) {
