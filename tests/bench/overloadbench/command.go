@@ -26,6 +26,8 @@ const (
 	// settleTime lets the leader learn its models from the histories, which would otherwise lower the capacity. It
 	// may take two of its checks, ten seconds apart, to see that the writes have ended.
 	settleTime = 21 * time.Second
+	// warmUpTime fills the caches before the CPUs are limited, which would otherwise take much of a measurement.
+	warmUpTime = time.Second
 	// stepPause separates two steps, so that each begins without a line.
 	stepPause = 2 * time.Second
 )
@@ -134,17 +136,6 @@ func (b *bench) measure(ctx context.Context, c *cluster, app *application, multi
 	if err := app.storeHistories(ctx); err != nil {
 		return nil, err
 	}
-	if err := timing.Sleep(ctx, settleTime); err != nil {
-		return nil, err
-	}
-	if err := c.limitWhenIdle(ctx, b.processors); err != nil {
-		return nil, err
-	}
-
-	var err error
-	if m.capacity, err = app.capacity(ctx, b.duration/2); err != nil {
-		return nil, err
-	}
 
 	offer := b.offerMultiples
 	if b.retries {
@@ -158,11 +149,32 @@ func (b *bench) measure(ctx context.Context, c *cluster, app *application, multi
 		return nil, err
 	}
 
+	var err error
 	m.writes, err = app.verify(ctx)
 	return m, err
 }
 
+// measureCapacity first lets the nodes finish the work that earlier requests have left, which would lower the result.
+func (b *bench) measureCapacity(ctx context.Context, c *cluster, app *application, m *measurement) (err error) {
+	if err := c.limit(float64(runtime.NumCPU())); err != nil {
+		return err
+	}
+	if err := timing.Sleep(ctx, settleTime); err != nil {
+		return err
+	}
+	if _, err := app.capacity(ctx, warmUpTime); err != nil {
+		return err
+	}
+	if err := c.limitWhenIdle(ctx, b.processors); err != nil {
+		return err
+	}
+
+	m.capacity, err = app.capacity(ctx, b.duration/2)
+	return err
+}
+
 // offerMultiples runs a step for each SDK and each multiple of the capacity, and a light load before and after them.
+// It measures the capacity for each step, because a shared machine's speed can halve within a minute.
 func (b *bench) offerMultiples(ctx context.Context, c *cluster, app *application, m *measurement, multiples []float64) (err error) {
 	neighbour, err := app.quietNeighbour(ctx)
 	if err != nil {
@@ -171,15 +183,15 @@ func (b *bench) offerMultiples(ctx context.Context, c *cluster, app *application
 	defer func() { err = errors.Join(err, neighbour.close()) }()
 
 	for sdk := range strings.SplitSeq(b.sdk, ",") {
-		if err := app.connect(ctx, clientSetup{sdk: sdk, count: len(app.urls), patience: app.setup.patience}); err != nil {
-			return err
-		}
-		if err := c.limitWhenIdle(ctx, b.processors); err != nil {
-			return err
-		}
-		m.before = app.offer(ctx, lightLoad*m.capacity, lightDuration)
-
 		for _, multiple := range multiples {
+			if err := app.connect(ctx, clientSetup{sdk: sdk, count: len(app.urls), patience: app.setup.patience}); err != nil {
+				return err
+			}
+			if err := b.measureCapacity(ctx, c, app, m); err != nil {
+				return err
+			}
+			m.before = app.offer(ctx, lightLoad*m.capacity, lightDuration)
+
 			s, err := b.runStepBeside(ctx, c, app, neighbour, multiple, m.capacity)
 			if err != nil {
 				return err
@@ -207,7 +219,7 @@ func (b *bench) runStepBeside(ctx context.Context, c *cluster, app, neighbour *a
 }
 
 func (b *bench) runStep(ctx context.Context, c *cluster, app *application, multiple, capacity float64) (step, error) {
-	s := step{sdk: app.setup.sdk, multiple: multiple}
+	s := step{sdk: app.setup.sdk, multiple: multiple, capacity: capacity}
 	term, err := c.term(ctx)
 	if err != nil {
 		return s, err

@@ -1,8 +1,8 @@
 // Package overloadbench offers nodes with a CPU limit more requests than they can serve.
 //
 // The load is an application's. Four fifths of the requests read the answer to one of 100 questions with a long
-// history, and one fifth update such a question. The benchmark first measures the capacity, with clients that
-// wait for their answers. It then offers multiples of that in an open loop, from clients that give up after two
+// history, and one fifth update such a question. Each step first measures the capacity, with clients that
+// wait for their answers. It then offers a multiple of that in an open loop, from clients that give up after two
 // seconds. The first quarter of each step is not counted. Meanwhile it probes each node over new connections.
 // The clients are those of the Go SDK, one for each address, whose windows hold back what a node cannot take. Such a request
 // counts as refused. With -sdk none, every request is sent, as by plain HTTP clients (plain.go). With -writes 0, all answers

@@ -22,9 +22,9 @@ func TestWhatFailsARun(t *testing.T) {
 		"median latency after":     func(m *measurement) { m.after.latenciesMS[0] = 10 },
 		"did not succeed after":    func(m *measurement) { m.after.abandoned = 1 },
 	} {
-		m := &measurement{nodes: 3, capacity: 100, writeShare: 0.2, before: &tally{latenciesMS: []float64{5}}, after: &tally{latenciesMS: []float64{9}}}
+		m := &measurement{nodes: 3, writeShare: 0.2, before: &tally{latenciesMS: []float64{5}}, after: &tally{latenciesMS: []float64{9}}}
 		for _, multiple := range []float64{0.5, 2, 3, 5} {
-			m.steps = append(m.steps, step{multiple: multiple, quiet: &tally{reads: 90, failed: 10}, tally: &tally{duration: 10 * time.Second, reads: 520, writes: 130}})
+			m.steps = append(m.steps, step{multiple: multiple, capacity: 100, quiet: &tally{reads: 90, failed: 10}, tally: &tally{duration: 10 * time.Second, reads: 520, writes: 130}})
 		}
 		change(m)
 

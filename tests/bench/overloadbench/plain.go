@@ -136,6 +136,11 @@ func (p *pool) take(ctx context.Context, deadline time.Time) (*connection, error
 }
 
 func (p *pool) giveBack(conn *connection) {
+	if conn.ended {
+		_ = conn.Close()
+		return
+	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -147,6 +152,8 @@ type connection struct {
 	net.Conn
 	responses *bufio.Reader
 	wasIdle   bool
+	// ended says that the last response had "Connection: close".
+	ended bool
 }
 
 // exchange returns the body only of an error.
@@ -163,6 +170,7 @@ func (c *connection) exchange(message []byte, deadline time.Time) (status int, b
 		return 0, nil, err
 	}
 	defer response.Body.Close()
+	c.ended = response.Close
 
 	if response.StatusCode < http.StatusBadRequest {
 		_, err = io.Copy(io.Discard, response.Body)

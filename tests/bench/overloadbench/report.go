@@ -35,7 +35,7 @@ type measurement struct {
 	nodes         int
 	processors    float64
 	writeShare    float64
-	capacity      float64 // in requests a second
+	capacity      float64 // in requests a second, as last measured
 	steps         []step
 	before, after *tally       // at a light load
 	comparisons   []comparison // with -retries, instead of the steps and the light load
@@ -49,13 +49,14 @@ type step struct {
 	quiet        *tally // of another API key
 	sdk          string
 	multiple     float64
+	capacity     float64
 	slowestProbe time.Duration
 	elections    int
 }
 
 // percentServed compares the reads and the writes that succeeded with their parts of the capacity.
 func (m *measurement) percentServed(s step) (reads, writes float64) {
-	possible := m.capacity * s.duration.Seconds() / 100
+	possible := s.capacity * s.duration.Seconds() / 100
 	if m.writeShare > 0 {
 		writes = float64(s.writes) / (possible * m.writeShare)
 	}
@@ -74,7 +75,7 @@ func (m *measurement) summary() string {
 	if m.processors == 0 {
 		limit = "GOMAXPROCS=1"
 	}
-	return fmt.Sprintf("The capacity is %.0f requests a second (nodes: %d, each with %s).", m.capacity, m.nodes, limit)
+	return fmt.Sprintf("The capacity was last %.0f requests a second (nodes: %d, each with %s).", m.capacity, m.nodes, limit)
 }
 
 func (m *measurement) print(w io.Writer) {
@@ -93,12 +94,12 @@ func (m *measurement) printSteps(w io.Writer) {
 	for _, s := range m.steps {
 		reads, writes := m.percentServed(s)
 		rows = append(rows, []string{
-			s.clients(), fmt.Sprintf("%g x", s.multiple), whole(reads), whole(writes), whole(s.quiet.percentSucceeded()),
+			s.clients(), whole(s.capacity), fmt.Sprintf("%g x", s.multiple), whole(reads), whole(writes), whole(s.quiet.percentSucceeded()),
 			strconv.Itoa(s.refused), strconv.Itoa(s.abandoned), strconv.Itoa(s.failed),
 			whole(s.percentileMS(50)), whole(s.percentileMS(99)), whole(s.slowestProbe.Seconds() * 1000), strconv.Itoa(s.elections),
 		})
 	}
-	harness.PrintTable(w, []string{"clients", "offered", "% of reads", "% of writes", "% of the quiet key", "refused", "given up", "failed", "p50 ms", "p99 ms", "slowest probe ms", "elections"}, rows)
+	harness.PrintTable(w, []string{"clients", "capacity", "offered", "% of reads", "% of writes", "% of the quiet key", "refused", "given up", "failed", "p50 ms", "p99 ms", "slowest probe ms", "elections"}, rows)
 
 	fmt.Fprintln(w)
 	for _, s := range m.steps {

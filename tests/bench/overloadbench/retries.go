@@ -32,6 +32,10 @@ func (c comparison) percentKept() float64 {
 }
 
 func (b *bench) compareRetries(ctx context.Context, c *cluster, app *application, m *measurement, multiples []float64) error {
+	if err := b.measureCapacity(ctx, c, app, m); err != nil {
+		return err
+	}
+
 	for _, multiple := range multiples {
 		result := comparison{clientSetup: clientSetup{sdk: b.sdk, count: b.clients, patience: app.setup.patience}}
 
