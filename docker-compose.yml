@@ -22,7 +22,7 @@ x-hardened: &hardened
 
 x-node: &node
   <<: *hardened
-  image: ${STEMEDB_IMAGE:-stemedb:0.11.0-dev}
+  image: ${STEMEDB_IMAGE:-stemedb:0.11.0}
   tmpfs: ["/tmp:mode=1777"] # for stemectl restore and import
   # Longer than STEMEDB_SHUTDOWN_DELAY and STEMEDB_SHUTDOWN_TIMEOUT, in which a
   # node hands leadership over and drains.

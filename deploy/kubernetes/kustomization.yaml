@@ -7,4 +7,4 @@ resources:
 images:
   - name: stemedb
     newName: stemedb # your registry, as in registry.example.com/stemedb
-    newTag: 0.11.0-dev
+    newTag: 0.11.0

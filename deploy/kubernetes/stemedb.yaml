@@ -88,7 +88,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: stemedb}
       containers:
         - name: stemedb
-          image: stemedb:0.11.0-dev
+          image: stemedb:0.11.0
           imagePullPolicy: IfNotPresent
           envFrom:
             - configMapRef: {name: stemedb-settings, optional: true} # your own settings

@@ -18,7 +18,7 @@ const (
 
 	// development is the version of a build that has no other. The Makefile reads it from
 	// here, and tests/testkit/versions checks the files that have to repeat it.
-	development = "0.11.0-dev"
+	development = "0.11.0"
 )
 
 // Set by the linker.
