@@ -35,7 +35,7 @@ func TestReceiptsOfReleasesVerify(t *testing.T) {
 	}
 
 	t.Logf("receipts by the version of their rules: %v", byRules)
-	for rules := lens.RulesV1; rules <= lens.RulesV8; rules++ {
+	for rules := lens.RulesV1; rules <= lens.RulesV9; rules++ {
 		if byRules[rules] == 0 {
 			t.Errorf("no receipt has the rules %d", rules)
 		}

@@ -45,6 +45,7 @@ func kindsOf(release versions.Release, names ...string) (kinds []oldKind) {
 			{versions.V06, addedBy06{name}},
 			{versions.V07, addedBy07{name}},
 			{versions.V010, addedBy010{addedBy07{name}}},
+			{versions.V011, addedBy011{addedBy07{name}}},
 		} {
 			if release.Since(row.since) {
 				kinds = append(kinds, row.kind)

@@ -50,6 +50,9 @@ func recordReceipts(t *testing.T, release versions.Release) []byte {
 
 	for _, topic := range receiptTopics {
 		needs03 := topic.schema.Changes || topic.schema.Type == assertion.TypeDate
+		if release.Since(versions.V011) && topic.schema.Name == "count" {
+			topic.schema.Prefer = []string{"source-3", "source-4"}
+		}
 		if release.Since(versions.V03) || release == versions.V02 && !needs03 {
 			u.describe(topic.schema)
 		}
@@ -62,7 +65,11 @@ func recordReceipts(t *testing.T, release versions.Release) []byte {
 		claims := randomClaims(u, random, subject, topic.schema.Name, topic.values)
 		u.assert(claims...)
 		if i%7 == 0 && release.Since(versions.V02) {
-			_, err := u.client().Settle(t.Context(), &assertion.Settlement{Subject: subject, Predicate: topic.schema.Name, Value: &claims[0].Object, Reason: "checked"})
+			decision := &assertion.Settlement{Subject: subject, Predicate: topic.schema.Name, Value: &claims[0].Object, Reason: "checked"}
+			if i%14 == 0 && release.Since(versions.V011) { // none of these is on a list
+				decision.ValidUntil = distantEnd
+			}
+			_, err := u.client().Settle(t.Context(), decision)
 			c.do(err)
 		}
 

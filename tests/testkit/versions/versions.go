@@ -42,9 +42,11 @@ var (
 	V09 = Release{"0.9", 10, "73a40649bcdbc0366c0f3ee201e51da8cce62793"}
 	// V010 is version 0.10.
 	V010 = Release{"0.10", 11, "3b7b6a140d3bfa7cbe23498e80f8a2ffcf9995aa"}
+	// V011 is version 0.11.
+	V011 = Release{"0.11", 12, ""}
 
 	// Released lists every released version, oldest first. The current version opens the data of each.
-	Released = []Release{V01, V02, V03, V04, V05, V06, V07, V08, V09, V010}
+	Released = []Release{V01, V02, V03, V04, V05, V06, V07, V08, V09, V010, V011}
 	// Previous is the newest release that is older than the checkout. Rolling upgrades and going back
 	// are supported between it and the current version.
 	Previous = V010
