@@ -23,9 +23,10 @@
 // A node that cannot keep up is never proof that spacing slows the writers, although their rate falls and their
 // writes come in bursts. So commits are spaced throughout a backlog, and it counts for no observation or trial.
 //
-// Nor is a slight shortfall on full processors. Clients that use several nodes send most to the one that answers
-// first, so a node that begins to space its commits hands a tenth or more of its writes to the others. If that ended its
-// trials, it would fill the log with small entries, and the groups of the others would wait behind them.
+// Nor is a slight shortfall while the processors stay full, since spacing that holds clients up leaves them idle.
+// Clients that use several nodes send most to the one that answers first, so a node that begins to space its commits
+// hands a tenth or more of its writes to the others. If that ended its trials, it would fill the log with small entries,
+// and the groups of the others would wait behind them.
 //
 // # Invariants
 //
@@ -34,7 +35,7 @@
 //   - The next commit is due at most one interval, or two beats, after the last one began.
 //   - A first trial ends once it has cost three times the square root of the writes that it should have had, beyond
 //     those of the Policy's slack. With Syncs, that is about 20 writes of fast clients that wait for their
-//     answers, and 5 % of a whole trial. On processors that have been full, it may cost a quarter more.
+//     answers, and 5 % of a whole trial. While it is Strained, it may cost a quarter more.
 //
 // # What it must never do
 //

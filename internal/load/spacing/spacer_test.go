@@ -329,15 +329,15 @@ func TestAFullNodeKeepsSpacingWhenOtherNodesTakeSomeOfItsWrites(t *testing.T) {
 		every    time.Duration
 		keeps    bool
 	}{
-		"a fifth fewer":                 {true, 2500 * us, true},
-		"half as many":                  {true, 4 * ms, false},
-		"a fifth fewer, with idle time": {false, 2500 * us, false},
+		"a fifth fewer":               {true, 2500 * us, true},
+		"half as many":                {true, 4 * ms, false},
+		"a fifth fewer, and relieved": {false, 2500 * us, false},
 	} {
 		g := newGate(nil)
-		g.strained = c.strained
+		g.strained = true
 		g.write(2*ms, 600*ms)
 
-		g.strained = false // spacing has relieved it
+		g.strained = c.strained
 		if open := g.write(c.every, 30*time.Second); (open == 0) != c.keeps {
 			t.Errorf("%s: the gate was open for %v", name, open)
 		}
