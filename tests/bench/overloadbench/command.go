@@ -155,7 +155,11 @@ func (b *bench) measure(ctx context.Context, c *cluster, app *application, multi
 }
 
 // measureCapacity first lets the nodes finish the work that earlier requests have left, which would lower the result.
+// It uses new plain clients, since an SDK may hold requests back.
 func (b *bench) measureCapacity(ctx context.Context, c *cluster, app *application, m *measurement) (err error) {
+	if err := app.connect(ctx, clientSetup{sdk: noSDK, count: len(app.urls), patience: app.setup.patience}); err != nil {
+		return err
+	}
 	if err := c.limit(float64(runtime.NumCPU())); err != nil {
 		return err
 	}
@@ -183,14 +187,20 @@ func (b *bench) offerMultiples(ctx context.Context, c *cluster, app *application
 	defer func() { err = errors.Join(err, neighbour.close()) }()
 
 	for sdk := range strings.SplitSeq(b.sdk, ",") {
-		for _, multiple := range multiples {
-			if err := app.connect(ctx, clientSetup{sdk: sdk, count: len(app.urls), patience: app.setup.patience}); err != nil {
-				return err
-			}
+		for i, multiple := range multiples {
 			if err := b.measureCapacity(ctx, c, app, m); err != nil {
 				return err
 			}
-			m.before = app.offer(ctx, lightLoad*m.capacity, lightDuration)
+			if sdk != app.setup.sdk {
+				if err := app.connect(ctx, clientSetup{sdk: sdk, count: len(app.urls), patience: app.setup.patience}); err != nil {
+					return err
+				}
+			}
+
+			light := app.offer(ctx, lightLoad*m.capacity, lightDuration)
+			if i == 0 { // a later one could hide what the steps have done to the nodes
+				m.before = light
+			}
 
 			s, err := b.runStepBeside(ctx, c, app, neighbour, multiple, m.capacity)
 			if err != nil {
