@@ -39,6 +39,9 @@ func (l *limitedListener) isUnwantedSocket(fd int) bool {
 
 // refuses answers the request on a plain connection if it is turned away.
 func (l *limitedListener) refuses(fd int) bool {
+	// A client's bytes must not end the process. net/http then reads them, and logs a panic that comes again.
+	defer func() { _ = recover() }()
+
 	peer := peerOf(fd)
 	if peer != l.lastPeer { // which may be the sender
 		l.lastPeer, l.refuser = peer, refuser{closes: true}

@@ -31,7 +31,8 @@
 // # Invariants
 //
 //   - An overloaded node refuses the requests that have waited for a second. It refuses on arrival only a sender that
-//     has enough waiting to use all its turns, and then never the first request on a route.
+//     has enough waiting to use all its turns, and then never the first request on a route. Only such a sender's oldest
+//     requests are refused before their second is over.
 //   - A node that gets half of what it can serve refuses nothing, whatever backlog an election, a snapshot or a
 //     pause of the process has left. The one exception is a backlog that takes up most HTTP connections.
 //     Package httpapi counts those. It tells TurnAway when they are scarce, and calls Refuse to keep the last ones

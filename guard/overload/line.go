@@ -303,7 +303,7 @@ func (l *Line) check() {
 func (l *Line) refuseIfOverloaded(now time.Time) {
 	gap := now.Sub(l.lastCheck)
 	l.trend.noteGap(gap, now)
-	l.trend.noteCheck(l.queue.length()+l.unaccepted, gap, now)
+	l.trend.noteCheck(l.lengthWithUnaccepted(), gap, now)
 	l.lastCheck = now
 	l.turnsBefore, l.turnsNow = l.turnsNow, 0
 
@@ -314,6 +314,14 @@ func (l *Line) refuseIfOverloaded(now time.Time) {
 	for _, w := range l.queue.overdue(now) {
 		l.refuse(w)
 	}
+}
+
+// lengthWithUnaccepted is 0 if nobody waits for a turn, as during an election. The caller holds mu.
+func (l *Line) lengthWithUnaccepted() int {
+	if l.queue.length() == 0 {
+		return 0
+	}
+	return l.queue.length() + l.unaccepted
 }
 
 // Close stops the timer, and logs the refusals that no summary has had yet.

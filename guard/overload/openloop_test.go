@@ -149,6 +149,46 @@ func TestConnectionsThatWaitToBeAcceptedBelongToTheLine(t *testing.T) {
 	}
 }
 
+func TestConnectionsThatPileUpDuringAnElectionAreNoOverload(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newClientPool(t, 4096)
+		for waiting := range 2 * capacity { // reads wait for their read index, and take no turn
+			if err := p.TurnAway(flood, Connections{Open: waiting, Unaccepted: waiting}); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Second / capacity)
+		}
+
+		for range 2 * capacity {
+			p.clients.Go(func() { p.send(flood) })
+		}
+		p.clients.Wait()
+		if p.served[flood] != 2*capacity {
+			t.Errorf("%d of %d reads were served", p.served[flood], 2*capacity)
+		}
+	})
+}
+
+func TestOnlyALongLaneOfClientsHasASurplus(t *testing.T) {
+	var q queue
+	for range 100 {
+		q.add(flood, time.Now())
+		q.add(Request{Sender: dials.Sender}, time.Now())
+	}
+	q.add(Request{Sender: Sender{APIKey: "quiet"}}, time.Now())
+	q.add(Request{Sender: flood.Sender, Kind: Kind{Large: true}}, time.Now())
+
+	for _, w := range q.surplus(2 * shortLine) {
+		if w.request != flood {
+			t.Fatalf("%+v is surplus", w.request)
+		}
+		q.remove(w)
+	}
+	if !q.hasItsShare(flood, 2*shortLine) || q.length() > 102+2*shortLine {
+		t.Errorf("%d requests are left", q.length())
+	}
+}
+
 func TestAShortStallAtHalfTheCapacityTurnsNothingAway(t *testing.T) {
 	for _, stall := range []time.Duration{400 * time.Millisecond, 600 * time.Millisecond} {
 		synctest.Test(t, func(t *testing.T) {

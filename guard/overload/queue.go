@@ -101,13 +101,15 @@ func (q *queue) hasItsShare(request Request, length int) bool {
 	return ofKind && waiting > max(length/len(q.senders), least)
 }
 
-// surplus returns the oldest requests of each lane that has more than its sender's share of a line of some length.
+// surplus returns the oldest requests of each lane that has more than its sender's share of a line of some length. It
+// spares the handshakes among which the probes are.
 func (q *queue) surplus(length int) (requests []*waiter) {
 	kept := map[*lane]int{}
 	for e := q.all.Back(); e != nil; e = e.Prev() {
 		w := waiterAt(e)
 		kept[w.lane]++
-		if kept[w.lane] > 1+max(length/len(q.senders), shortLine) {
+		mayBeProbe := w.request.Sender.Handshakes && !w.request.Kind.ByName
+		if !mayBeProbe && kept[w.lane] > 1+max(length/len(q.senders), shortLine) {
 			requests = append(requests, w)
 		}
 	}
