@@ -139,7 +139,7 @@ func TestConnectionsThatWaitToBeAcceptedBelongToTheLine(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			p := newClientPool(t, 4096)
 			p.unacceptedEach = unacceptedEach
-			p.stream(flood, 2, maxWait*9/10)
+			p.stream(flood, 2.3, maxWait*4/5) // so that no request arrives just as a turn ends
 
 			if count := p.takeTurnedAway(); (count > 0) != wantRefusals {
 				t.Errorf("with %d unaccepted connections for each open one, %d requests were turned away", unacceptedEach, count)
