@@ -74,7 +74,7 @@ stemedb certs node --ca ca --name node1 --host localhost --host 127.0.0.1 --out 
 head -c 32 /dev/urandom | sha256sum | cut -c-64 >gossip.key
 install -m 640 -g stemedb node1/* gossip.key /etc/stemedb/
 sed 's/=db1.*/=localhost/; s/EXPECT=3/EXPECT=1/' /usr/share/stemedb/cluster.env >/etc/stemedb/settings.env
-sed -i "s/^#STEME/STEME/; s/db1.*/localhost:18180/" /etc/stemedb/backup.env
+sed -i "s/^#STEME/STEME/; s|//db1.*|//localhost:18180|" /etc/stemedb/backup.env
 systemctl restart stemedb
 set -a && . /etc/stemedb/backup.env && set +a
 eventually stemectl keys list
