@@ -74,6 +74,8 @@ func generate(root string) ([]byte, error) {
 	}
 	// The claims of a correction are read as those of POST /v1/assert/prepare are.
 	g.schemas["CorrectRequest"].Properties.Value("claims").Items = ref("AssertionInput")
+	g.schemas["SignerCheckRequest"].Properties.Value("claims").Items = ref("AssertionInput")
+	g.schemas["SignerCheckRequest"].Properties.Value("updates").Items = ref("AssertionInput")
 	g.schemas["PredicateChange"] = predicateChange(g.schemas["PredicateContent"])
 	for _, name := range []string{"TierValue", "Beside", "Backing", "SettleRequest"} {
 		delete(g.schemas, name)

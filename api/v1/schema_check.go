@@ -7,7 +7,7 @@ import "github.com/stemedb/stemedb/assertion"
 //schema:closed
 type SchemaCheckRequest struct {
 	// Schemas are whole ones, in the order in which they would be stored.
-	Schemas []*assertion.Schema `json:"schemas"`
+	Schemas []*assertion.Schema `json:"schemas,omitempty"`
 	// Strict also refuses to take a reading away, as by clearing a unit or by another type.
 	Strict bool `json:"strict,omitempty"`
 	// ExceptSources are sources whose claims are left out, because they get new editions together with the schemas.

@@ -19,6 +19,7 @@ ONLY_WHEN_VARIED = {
     "known_at",
     "since",
     "until",
+    "ends_before",
     "source",
     "from_index",
     "to_index",
@@ -41,15 +42,17 @@ BEYOND_SCHEMAS = [
     r"(bad_cursor|unknown_lens|batch_empty) .*|invalid_field decay",
     r"invalid_parameter (as_of|known_at|from|to|since|until|after|cursor|id|agent|name|subject)",
     r"invalid_parameter (lens|lifecycle|include|source_class|status|kind|where|sort|show|path)",
-    r"invalid_parameter person",
+    r"invalid_parameter (person|ends_before)|invalid_field (decisions\[\d+\]\.)?valid_until",
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_\w+)",
     r"invalid_parameter (imports?|imported|from_index|steps|unchanged_since|agent_name)",
-    r"invalid_field (erasures|messages|texts|update|overrule|replaces)",
+    r"invalid_field (erasures|messages|texts|update|overrule|replaces|other_facts)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",
     r"missing_parameter (after|after_index|from_index|prefer)",
     r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
     r"invalid_field (decisions\[\d+\]\.)?(basis|also|value)",
+    # The id of a cluster may not be empty.
+    r"missing_field export\.database",
     # Stored data: a prefix that does not end in / must be the scope of an API key.
     r"invalid_field (texts\.)?prefix",
 ]

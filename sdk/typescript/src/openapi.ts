@@ -6048,7 +6048,7 @@ export interface components {
             /** @description Leaves out what was stored up to this log index, because it was written for these schemas. */
             except_until?: number;
             /** @description Whole ones, in the order in which they would be stored. */
-            schemas: components["schemas"]["PredicateContent"][];
+            schemas?: components["schemas"]["PredicateContent"][];
             /** @description Also refuses to take a reading away, as by clearing a unit or by another type. */
             strict?: boolean;
         };
@@ -6336,7 +6336,7 @@ export interface components {
             /** @description Asks about the newest facts in the scope of the request, for a call that does not know yet what it will replace. */
             all?: boolean;
             /** @description About to be stored, and have no signatures. They replace what the agent has said for their source. */
-            claims?: components["schemas"]["PreparedAssertion"][];
+            claims?: components["schemas"]["AssertionInput"][];
             /** @description The agent's name. All memories without one count as one agent. */
             name?: string;
             /** @description Claims from the list of that name of POST /v1/forget/prepare. */
@@ -6346,7 +6346,7 @@ export interface components {
             /** @description Narrows what `updates` replace to one value, in one or more spellings. */
             replaces?: components["schemas"]["Object"][];
             /** @description Like `claims`, but replace what the agent has said on their question for any source. */
-            updates?: components["schemas"]["PreparedAssertion"][];
+            updates?: components["schemas"]["AssertionInput"][];
         };
         /** @description Answers POST /v1/signers/check. */
         SignerCheckResponse: {

@@ -781,7 +781,7 @@ class RulingContent(TypedDict):
 
 
 class SchemaCheckRequest(TypedDict):
-    schemas: list[PredicateContent]
+    schemas: NotRequired[list[PredicateContent]]
     strict: NotRequired[bool]
     except_sources: NotRequired[list[Hash]]
     except_until: NotRequired[int]
@@ -2258,8 +2258,8 @@ class Side(TypedDict):
 class SignerCheckRequest(TypedDict):
     agent_id: AgentID
     name: NotRequired[str]
-    claims: NotRequired[list[PreparedAssertion]]
-    updates: NotRequired[list[PreparedAssertion]]
+    claims: NotRequired[list[AssertionInput]]
+    updates: NotRequired[list[AssertionInput]]
     replaces: NotRequired[list[Object]]
     outdated: NotRequired[list[Hash]]
     others: NotRequired[list[Hash]]
