@@ -21,6 +21,9 @@ func TestAConnectionIsUnwantedOnlyIfItsClientHasWaitedAndLeft(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer client.Close()
+		if _, err := client.Write([]byte("GET /livez HTTP/1.1\r\nHost: a\r\n\r\n")); err != nil {
+			t.Fatal(err)
+		}
 
 		conn, err := listener.Accept()
 		if err != nil {

@@ -72,7 +72,7 @@ func generate(root string) ([]byte, error) {
 		end := g.schemas[name].Properties.Value("valid_until")
 		end.Type, end.Minimum, end.AnyOf = "", "", []*jsonschema.Schema{{Type: "integer", Minimum: "1"}, {Type: "string"}}
 	}
-	// The claims of a correction are read as those of POST /v1/assert/prepare are.
+	// The claims of a correction and of a check of signers are read as those of POST /v1/assert/prepare are.
 	g.schemas["CorrectRequest"].Properties.Value("claims").Items = ref("AssertionInput")
 	g.schemas["SignerCheckRequest"].Properties.Value("claims").Items = ref("AssertionInput")
 	g.schemas["SignerCheckRequest"].Properties.Value("updates").Items = ref("AssertionInput")

@@ -43,6 +43,9 @@ type Request struct {
 	Arrived time.Time
 }
 
+// mayBeProbes reports whether the requests of a kind from this sender are the handshakes that probes make.
+func (s Sender) mayBeProbes(kind Kind) bool { return s.Handshakes && !kind.ByName }
+
 // waiter is a request in the line.
 type waiter struct {
 	request Request
@@ -108,8 +111,7 @@ func (q *queue) surplus(length int) (requests []*waiter) {
 	for e := q.all.Back(); e != nil; e = e.Prev() {
 		w := waiterAt(e)
 		kept[w.lane]++
-		mayBeProbe := w.request.Sender.Handshakes && !w.request.Kind.ByName
-		if !mayBeProbe && kept[w.lane] > 1+max(length/len(q.senders), shortLine) {
+		if !w.request.Sender.mayBeProbes(w.request.Kind) && kept[w.lane] > 1+max(length/len(q.senders), shortLine) {
 			requests = append(requests, w)
 		}
 	}
@@ -176,7 +178,7 @@ func (s *senderQueue) laneOf(kind Kind, now time.Time) *lane {
 	}
 
 	added := &lane{kind: kind, lastTurn: now}
-	if s.sender.Handshakes && !kind.ByName { // a probe's, which has waited for several steps already
+	if s.sender.mayBeProbes(kind) { // a probe has waited for several steps already
 		added.lastTurn = time.Time{}
 	}
 
